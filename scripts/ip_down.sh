@@ -72,7 +72,7 @@ briefly() {
 	return 1
 }
 
-# Also counts those that have just ended: more of them may come.
+# Connections that have just ended count, too, because more of them may come.
 has_connections() { ss -H -t -n state connected src "$source" | read -r _; }
 
 # The drop has no effect once the address is gone. If this script is killed, the kernel lifts it after two seconds.

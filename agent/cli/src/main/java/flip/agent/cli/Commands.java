@@ -78,7 +78,7 @@ public final class Commands implements Runnable {
 
     private Commands() {}
 
-    /** Starts an agent. The commands do not know how. */
+    /** Starts an agent. It keeps the commands independent of the daemon's wiring. */
     @FunctionalInterface
     public interface AgentRunner {
         /** Runs an agent to its end, and returns the exit code. */
@@ -137,7 +137,7 @@ public final class Commands implements Runnable {
         }
         List<String> order = GROUPS.values().asList();
         commands.stream()
-                .map(it -> it instanceof CommandLine made ? made : new CommandLine(it))
+                .map(it -> it instanceof CommandLine commandLine ? commandLine : new CommandLine(it))
                 .sorted(comparingInt(it -> order.indexOf(it.getCommandName())))
                 .forEach(line::addSubcommand);
         line.setOut(out)
@@ -146,10 +146,11 @@ public final class Commands implements Runnable {
                 .setExpandAtFiles(false) // A datum may begin with an @.
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setParameterExceptionHandler(
-                        (failure, all) -> exitCode(failure.getCommandLine(), misunderstood(failure, err)))
-                .setExecutionExceptionHandler((failure, command, all) -> exitCode(command, failed(failure, err)));
+                        (failure, all) -> exitCode(failure.getCommandLine(), reportUsageError(failure, err)))
+                .setExecutionExceptionHandler(
+                        (failure, command, all) -> exitCode(command, reportFailure(failure, err)));
         addHelp(line);
-        // Only here: the setters of a command line would also change its subcommands.
+        // The sections are set on the spec, because the setters of a command line would also change its subcommands.
         Map<String, IHelpSectionRenderer> sections = new LinkedHashMap<>(line.getHelpSectionMap());
         sections.remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
         sections.put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, Commands::groups);
@@ -218,17 +219,17 @@ public final class Commands implements Runnable {
         return command.getCommandSpec().userObject() instanceof StatusCommand ? ExitCode.UNKNOWN : usual;
     }
 
-    private static int misunderstood(ParameterException failure, PrintWriter err) {
+    private static int reportUsageError(ParameterException failure, PrintWriter err) {
         err.println("flip: " + UsageError.line(failure));
         err.flush();
         return ExitCode.USAGE;
     }
 
-    private static int failed(Exception failure, PrintWriter err) {
-        if (failure instanceof CliException told) {
-            String.valueOf(told.getMessage()).lines().forEach(line -> err.println("flip: " + line));
+    private static int reportFailure(Exception failure, PrintWriter err) {
+        if (failure instanceof CliException expected) {
+            String.valueOf(expected.getMessage()).lines().forEach(line -> err.println("flip: " + line));
             err.flush();
-            return told.exitCode();
+            return expected.exitCode();
         }
         // A fault in flip. Its message may quote a hostile file.
         err.print(TextSanitizer.printableTrace(failure));

@@ -81,7 +81,7 @@ final class DevServer {
         return new DevServer(Strings.isNullOrEmpty(named) ? userFolder().resolve("socket") : Path.of(named));
     }
 
-    /** Unlike /tmp and /run, /var/tmp outlasts a reboot. Unlike a home, every user has it. */
+    /** Unlike /tmp and /run, /var/tmp outlasts a reboot. Unlike a home folder, it exists for every user. */
     private static Path userFolder() {
         return Path.of("/var/tmp/flip-dev-"
                 + FileAccess.owner(Path.of("/proc/self")).map(String::valueOf).orElse(System.getProperty("user.name")));

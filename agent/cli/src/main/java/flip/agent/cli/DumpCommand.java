@@ -53,7 +53,7 @@ final class DumpCommand implements Callable<Integer> {
         if (!answer.isOk()) {
             throw new CliException(ExitCode.FAILED, answer.errorMessage());
         }
-        Path file = output.orElseGet(DumpCommand::named);
+        Path file = output.orElseGet(DumpCommand::defaultFile);
         try (OutputStream out = PrivateFile.create(file)) {
             answer.writeTo(out);
         } catch (FileAlreadyExistsException e) {
@@ -65,7 +65,7 @@ final class DumpCommand implements Callable<Integer> {
         return 0;
     }
 
-    private static Path named() {
+    private static Path defaultFile() {
         DateTimeFormatter format = DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT);
         return Path.of("flip-" + LocalDateTime.now(ZoneId.systemDefault()).format(format) + ".dump.gz");
     }

@@ -98,7 +98,7 @@ final class EventsCommand implements Callable<Integer> {
                 printNew(period);
                 answered = true;
             } catch (CliException e) {
-                if (answered) { // Once. The agent may be restarting.
+                if (answered) { // The agent may be restarting, so the error is shown only once.
                     spec.commandLine()
                             .getErr()
                             .printf("flip: %s%n", e.getMessage())

@@ -1,11 +1,12 @@
 package flip.agent.cli;
 
+import flip.agent.cli.common.CliException;
+import flip.agent.cli.common.ExitCode;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -23,12 +24,12 @@ final class HelpCommand implements Callable<Integer> {
     private List<String> names = List.of();
 
     @Override
-    public Integer call() {
+    public Integer call() throws CliException {
         CommandLine command = spec.parent().commandLine();
         for (String name : names) {
             CommandLine next = command.getSubcommands().get(name);
             if (next == null) {
-                throw new ParameterException(command, UsageError.noCommand(name, command.getCommandSpec()));
+                throw new CliException(ExitCode.USAGE, UsageError.noCommand(name, command.getCommandSpec()));
             }
             command = next;
         }

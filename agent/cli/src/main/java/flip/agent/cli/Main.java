@@ -14,7 +14,7 @@ public final class Main {
     /** Runs one command. */
     public static void main(String[] arguments) {
         try {
-            if (List.of(arguments).contains("release")) { // The only other command that logs.
+            if (List.of(arguments).contains("release")) { // Besides the agent, only this command logs.
                 Logging.startBlocking();
             }
             Optional<AgentArguments> agent = AgentArguments.parse(arguments);

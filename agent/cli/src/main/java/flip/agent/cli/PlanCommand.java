@@ -75,20 +75,20 @@ final class PlanCommand implements Callable<Integer> {
     @Override
     public Integer call() throws CliException {
         PrintWriter out = spec.commandLine().getOut();
-        PlanPreview.Answer then;
-        PlanPreview.Answer now;
+        PlanPreview.Answer planned;
+        PlanPreview.Answer current;
         if (config.isPresent()) {
             ClusterSpec clusterSpec = clusterSpec(config.get());
-            then = answer(clusterSpec, down, up);
-            now = answer(clusterSpec, List.of(), List.of());
+            planned = answer(clusterSpec, down, up);
+            current = answer(clusterSpec, List.of(), List.of());
             ClusterConfig configuration = clusterSpec.configuration();
             checkQuorum(
                     configuration.roster().voters().stream().map(ServerId::value),
                     !configuration.witness().equals(Witness.NONE),
                     configuration.quorum());
         } else {
-            then = asked(path());
-            now = json ? then : asked("/v1/plan");
+            planned = fetch(path());
+            current = json ? planned : fetch("/v1/plan");
             StatusReport status = client.status();
             boolean hasQuorum = checkQuorum(
                     status.servers().entrySet().stream()
@@ -102,24 +102,26 @@ final class PlanCommand implements Callable<Integer> {
             }
         }
         if (json) {
-            out.println(then.toJson());
+            out.println(planned.toJson());
         } else {
-            table(now, then).lines(TextColors.ofOutput(), Terminal.columns()).forEach(out::println);
+            table(current, planned)
+                    .lines(TextColors.ofOutput(), Terminal.columns())
+                    .forEach(out::println);
         }
         out.flush();
         return 0;
     }
 
-    /** A witness that has decided votes only with its winner. */
+    /** Once a server has the casting vote, the witness counts only together with that server. */
     private boolean witnessVotes(StatusReport status) {
         WitnessReport witness = status.witness();
         if (witness == null) {
             return false;
         }
-        String winner = witness.winner();
-        return winner.isEmpty()
+        String holder = witness.winner();
+        return holder.isEmpty()
                 ? witness.state().equals(WitnessReport.READY)
-                : answers(status, winner) && !down.contains(winner);
+                : answers(status, holder) && !down.contains(holder);
     }
 
     private boolean answers(StatusReport status, String id) {
@@ -154,19 +156,19 @@ final class PlanCommand implements Callable<Integer> {
         spec.commandLine().getErr().println(Terminal.wrapped(warning, Terminal.columns()));
     }
 
-    private static Table table(PlanPreview.Answer now, PlanPreview.Answer then) {
+    private static Table table(PlanPreview.Answer current, PlanPreview.Answer planned) {
         TextColors textColors = TextColors.ofOutput();
         Table table = new Table(
                 "SYSTEM",
-                Table.dataHeading(then.systems().values().stream().flatMap(it -> it.keySet().stream())),
+                Table.dataHeading(planned.systems().values().stream().flatMap(it -> it.keySet().stream())),
                 "SERVER",
                 "");
-        then.systems()
+        planned.systems()
                 .forEach((system, data) -> data.forEach((datum, servers) -> table.add(
                         system,
                         textColors.strong(datum),
-                        servers.isEmpty() ? unowned(then, system, textColors) : named(servers),
-                        textColors.warning(moved(now.owners(system, datum), servers)))));
+                        servers.isEmpty() ? unowned(planned, system, textColors) : joinNames(servers),
+                        textColors.warning(describeMove(current.owners(system, datum), servers)))));
         return table;
     }
 
@@ -176,14 +178,14 @@ final class PlanCommand implements Callable<Integer> {
                 .orElse(plan.hasRoleCheck(system) ? "next primary" : textColors.bad("nobody"));
     }
 
-    private static String moved(List<String> before, List<String> after) {
+    private static String describeMove(List<String> before, List<String> after) {
         if (before.equals(after)) {
             return "";
         }
-        return before.isEmpty() ? "nobody has it now" : "moves from " + named(before);
+        return before.isEmpty() ? "nobody has it now" : "moves from " + joinNames(before);
     }
 
-    private static String named(List<String> servers) {
+    private static String joinNames(List<String> servers) {
         return String.join(", ", servers);
     }
 
@@ -200,7 +202,7 @@ final class PlanCommand implements Callable<Integer> {
         return path.toString();
     }
 
-    private PlanPreview.Answer asked(String path) throws CliException {
+    private PlanPreview.Answer fetch(String path) throws CliException {
         AdminClient.Response answer = client.get(path);
         if (!answer.isOk()) {
             throw new CliException(ExitCode.FAILED, answer.errorMessage());

@@ -89,9 +89,9 @@ final class RecoverCommand implements Callable<Integer> {
         if (!yes && !isConfirmed()) {
             throw new CliException(ExitCode.FAILED, "the answer is not `yes`, so nothing has changed");
         }
-        AdminClient.Response said = client.post(PATH, new Gson().toJson(Map.of("lost", lost, "above", above)));
-        if (!said.isTaken()) {
-            throw new CliException(ExitCode.FAILED, "refused: " + said.errorMessage());
+        AdminClient.Response response = client.post(PATH, new Gson().toJson(Map.of("lost", lost, "above", above)));
+        if (!response.isAccepted()) {
+            throw new CliException(ExitCode.FAILED, "refused: " + response.errorMessage());
         }
         await(before);
         return 0;
@@ -103,7 +103,10 @@ final class RecoverCommand implements Callable<Integer> {
 
     private List<String> warnings(RecoveryReport before) {
         String risk = "flip cannot check that %s %s off. If %s, an address or job can have two owners."
-                .formatted(ProblemText.list(lost), isOne() ? "is" : "are", isOne() ? "it runs" : "one of them runs");
+                .formatted(
+                        ProblemText.list(lost),
+                        isOneLost() ? "is" : "are",
+                        isOneLost() ? "it runs" : "one of them runs");
         List<String> lines = Lists.newArrayList(risk, "Changes that were made without the remaining servers are lost.");
         if (above > 0) {
             lines.add("FLIP_EPOCH will go on above " + above + ".");
@@ -114,7 +117,7 @@ final class RecoverCommand implements Callable<Integer> {
         return lines;
     }
 
-    private boolean isOne() {
+    private boolean isOneLost() {
         return lost.size() == 1;
     }
 
@@ -131,7 +134,9 @@ final class RecoverCommand implements Callable<Integer> {
     }
 
     private String question() {
-        return (isOne() ? "Is %s switched off, and will it stay off?" : "Are %s switched off, and will they stay off?")
+        return (isOneLost()
+                        ? "Is %s switched off, and will it stay off?"
+                        : "Are %s switched off, and will they stay off?")
                 .formatted(ProblemText.list(lost));
     }
 
@@ -143,11 +148,11 @@ final class RecoverCommand implements Callable<Integer> {
     private void await(RecoveryReport before) throws CliException, InterruptedException {
         PrintWriter out = messages();
         long until = System.nanoTime() + Duration.ofSeconds(timeoutSeconds).toNanos();
-        String told = "";
+        String lastDetail = "";
         while (true) {
             RecoveryReport now = client.get(PATH).as(RecoveryReport::fromJson);
-            boolean another = !now.clusterId().equals(before.clusterId());
-            if (now.state().equals(RecoveryReport.FORMED) && another) {
+            boolean isNewCluster = !now.clusterId().equals(before.clusterId());
+            if (now.state().equals(RecoveryReport.FORMED) && isNewCluster) {
                 out.println("a new cluster is formed without " + String.join(", ", lost));
                 out.println("Empty the data_dir of a lost server before its agent runs again.");
                 if (json) {
@@ -158,11 +163,11 @@ final class RecoverCommand implements Callable<Integer> {
             if (now.state().equals(RecoveryReport.REFUSED)) {
                 throw new CliException(ExitCode.FAILED, "refused: " + now.detail());
             }
-            String words = now.detail();
-            if (!words.equals(told)) {
-                out.println(words);
+            String detail = now.detail();
+            if (!detail.equals(lastDetail)) {
+                out.println(detail);
                 out.flush();
-                told = words;
+                lastDetail = detail;
             }
             if (System.nanoTime() > until) {
                 throw new CliException(
@@ -171,7 +176,7 @@ final class RecoverCommand implements Callable<Integer> {
                                 + timeoutSeconds
                                 + " s. It goes on by itself: `flip status` says what it waits for");
             }
-            Thread.sleep(POLL_PERIOD.toMillis()); // Nothing waits for this thread.
+            Thread.sleep(POLL_PERIOD.toMillis());
         }
     }
 }

@@ -65,12 +65,12 @@ final class ReleaseCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         PrintWriter err = spec.commandLine().getErr();
         out.println("for server %s (%s), with data_dir %s:"
-                .formatted(releaseTarget.self(), releaseTarget.because(), releaseTarget.dataDir()));
+                .formatted(releaseTarget.self(), releaseTarget.source(), releaseTarget.dataDir()));
         out.flush();
-        Optional<DataDir> lock = withoutAgent(releaseTarget.dataDir(), err);
+        Optional<DataDir> lock = lockAgainstAgents(releaseTarget.dataDir(), err);
         try {
             if (releaseTarget.clusterSpec().isEmpty()) {
-                err.println(withoutFile(releaseTarget));
+                err.println(refusedFileWarning(releaseTarget));
             }
             return release(ReleaseList.of(releaseTarget), out, err) ? 0 : ExitCode.FAILED;
         } finally {
@@ -89,19 +89,19 @@ final class ReleaseCommand implements Callable<Integer> {
         }
     }
 
-    private static String withoutFile(ReleaseTarget releaseTarget) {
+    private static String refusedFileWarning(ReleaseTarget releaseTarget) {
         return "flip: the configuration is refused, so what the state file in %s names is released, with the scripts in %s: %s"
                 .formatted(
                         releaseTarget.dataDir(),
                         Joiner.on(" or ").join(releaseTarget.scriptsDirs().folders()),
-                        releaseTarget.trouble().lines().collect(joining("; ")));
+                        releaseTarget.configErrors().lines().collect(joining("; ")));
     }
 
     /**
      * Locks the folder against agents. The result is empty where no lock is possible, as on a broken disk: not to
      * release would be worse. If only this user may not lock it, the command fails.
      */
-    private static Optional<DataDir> withoutAgent(Path dataDir, PrintWriter err) throws CliException {
+    private static Optional<DataDir> lockAgainstAgents(Path dataDir, PrintWriter err) throws CliException {
         try {
             return DataDir.withoutAgents(dataDir);
         } catch (DataDirException e) {
@@ -122,16 +122,16 @@ final class ReleaseCommand implements Callable<Integer> {
         }
     }
 
-    private static boolean release(ReleaseList left, PrintWriter out, PrintWriter err) {
-        left.doubt()
+    private static boolean release(ReleaseList list, PrintWriter out, PrintWriter err) {
+        list.fallbackReason()
                 .ifPresent(reason -> err.println("flip: everything that is configured is released, because it"
                         + " is not known what is held: "
                         + reason));
-        if (left.configuredDatum().isEmpty()) {
+        if (list.data().isEmpty()) {
             out.println("nothing to release: no state file says that anything is held here");
         }
-        boolean all = true;
-        ReleaseTarget target = left.releaseTarget();
+        boolean isAllReleased = true;
+        ReleaseTarget target = list.releaseTarget();
         ScriptResolver folders = ProgramAllowlist.of(
                         target.scriptsDirs(),
                         target.clusterSpec(),
@@ -140,19 +140,19 @@ final class ReleaseCommand implements Callable<Integer> {
                 .folders();
         try (ScriptRunner runner = new ScriptRunner(folders);
                 DriverRegistry drivers =
-                        new DriverRegistry(folders, left.releaseTarget().dataDir());
-                ReleaseRuns releaseRuns = new ReleaseRuns(runner, drivers, left)) {
+                        new DriverRegistry(folders, list.releaseTarget().dataDir());
+                ReleaseRuns releaseRuns = new ReleaseRuns(runner, drivers, list)) {
             Map<String, CompletableFuture<Optional<String>>> runs =
-                    releaseRuns.start(named -> line -> err.println(named + ": " + line));
+                    releaseRuns.start(name -> line -> err.println(name + ": " + line));
             for (Map.Entry<String, CompletableFuture<Optional<String>>> run : runs.entrySet()) {
                 Optional<String> failure = run.getValue().join();
                 failure.ifPresentOrElse(
                         reason -> err.println(
                                 TextSanitizer.printable("flip: " + run.getKey() + ": not released: " + reason)),
                         () -> out.println(run.getKey() + " released"));
-                all &= failure.isEmpty();
+                isAllReleased &= failure.isEmpty();
             }
         }
-        return all;
+        return isAllReleased;
     }
 }

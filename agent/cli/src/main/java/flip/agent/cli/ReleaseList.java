@@ -22,14 +22,11 @@ import java.util.Optional;
  *
  * @param releaseTarget the server
  * @param epoch of the last view that the agent acted on; 0 if it is not known
- * @param configuredDatum the data, each with the tool that releases it
- * @param doubt why the list has everything that is configured; empty if the holdings are known
+ * @param data the data, each with the tool that releases it
+ * @param fallbackReason why the list has everything that is configured; empty if the holdings are known
  */
 record ReleaseList(
-        ReleaseTarget releaseTarget,
-        long epoch,
-        ImmutableList<ConfiguredDatum> configuredDatum,
-        Optional<String> doubt) {
+        ReleaseTarget releaseTarget, long epoch, ImmutableList<ConfiguredDatum> data, Optional<String> fallbackReason) {
 
     /**
      * The data that the state file names. Without one, flip has acquired nothing here. If it is damaged, these are all
@@ -41,11 +38,12 @@ record ReleaseList(
             long epoch = persistentState
                     .map(remembered -> remembered.knownView().epoch())
                     .orElse(0L);
-            return new ReleaseList(releaseTarget, epoch, swept(releaseTarget, persistentState), Optional.empty());
+            return new ReleaseList(
+                    releaseTarget, epoch, recordedData(releaseTarget, persistentState), Optional.empty());
         } catch (DataDirException | WireException | IllegalArgumentException unknown) {
             String reason = String.valueOf(unknown.getMessage());
             if (releaseTarget.clusterSpec().isEmpty()) {
-                throw new CliException(ExitCode.FAILED, releaseTarget.trouble() + "\n" + reason);
+                throw new CliException(ExitCode.FAILED, releaseTarget.configErrors() + "\n" + reason);
             }
             return new ReleaseList(
                     releaseTarget,
@@ -56,7 +54,7 @@ record ReleaseList(
         }
     }
 
-    private static ImmutableList<ConfiguredDatum> swept(
+    private static ImmutableList<ConfiguredDatum> recordedData(
             ReleaseTarget releaseTarget, Optional<PersistentState> persistentState) {
         if (releaseTarget.clusterSpec().isEmpty() && persistentState.isEmpty()) {
             throw new IllegalArgumentException("no state file says what may be held here");
@@ -68,7 +66,7 @@ record ReleaseList(
      * The server whose holdings the state file in a folder names, so that no configuration is needed. Empty if there is
      * no such state file, or if it belongs to another server than the one asked for.
      */
-    static Optional<ServerId> named(Path dataDir, Optional<String> asked) {
+    static Optional<ServerId> ownerOf(Path dataDir, Optional<String> asked) {
         try {
             Optional<PersistentState> persistentState = stateFile(dataDir);
             Optional<ServerId> owner = persistentState.flatMap(ReleaseList::owner);

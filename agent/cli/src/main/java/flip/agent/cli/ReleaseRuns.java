@@ -39,18 +39,18 @@ import java.util.function.Function;
 final class ReleaseRuns implements AutoCloseable {
     private final ScriptRunner runner;
     private final DriverRegistry drivers;
-    private final ReleaseList left;
+    private final ReleaseList list;
 
     private final Path workingDirectory;
     private final AtomicLong runs = new AtomicLong();
-    private final Table<String, Step, ExecutorService> turns = HashBasedTable.create();
+    private final Table<String, Step, ExecutorService> executors = HashBasedTable.create();
 
-    ReleaseRuns(ScriptRunner runner, DriverRegistry drivers, ReleaseList left) {
+    ReleaseRuns(ScriptRunner runner, DriverRegistry drivers, ReleaseList list) {
         this.runner = runner;
         this.drivers = drivers;
-        this.left = left;
+        this.list = list;
 
-        Path dataDir = left.releaseTarget().dataDir();
+        Path dataDir = list.releaseTarget().dataDir();
         this.workingDirectory = Files.isDirectory(dataDir) ? dataDir : Path.of("/");
     }
 
@@ -61,23 +61,24 @@ final class ReleaseRuns implements AutoCloseable {
      */
     Map<String, CompletableFuture<Optional<String>>> start(Function<String, Consumer<String>> sinks) {
         Map<String, CompletableFuture<Optional<String>>> all = new LinkedHashMap<>();
-        Multimaps.index(left.configuredDatum(), ReleaseRuns::named)
+        Multimaps.index(list.data(), ReleaseRuns::name)
                 .asMap()
-                .forEach((named, variants) -> all.put(named, releaseSteps(variants, sinks.apply(named))));
+                .forEach((name, variants) -> all.put(name, releaseSteps(variants, sinks.apply(name))));
         return all;
     }
 
     @Override
     public void close() {
-        turns.values().forEach(ExecutorService::shutdown);
+        executors.values().forEach(ExecutorService::shutdown);
     }
 
-    private static String named(ConfiguredDatum configuredDatum) {
+    private static String name(ConfiguredDatum configuredDatum) {
         return configuredDatum.spec().name() + " " + configuredDatum.datum().id();
     }
 
-    private ExecutorService turns(SystemSpec system, Step step) {
-        return turns.row(system.name())
+    private ExecutorService executor(SystemSpec system, Step step) {
+        return executors
+                .row(system.name())
                 .computeIfAbsent(
                         step,
                         unused -> Executors.newFixedThreadPool(system.parallel(), Threads.factory("flip-release")));
@@ -91,7 +92,7 @@ final class ReleaseRuns implements AutoCloseable {
         for (Step step : Step.values()) {
             if (variants.stream().anyMatch(it -> it.spec().has(step))) {
                 failure = failure.thenCombine(
-                        CompletableFuture.supplyAsync(() -> released(variants, step, sink), turns(system, step)),
+                        CompletableFuture.supplyAsync(() -> release(variants, step, sink), executor(system, step)),
                         (first, second) -> first.or(() -> second));
             }
         }
@@ -99,13 +100,13 @@ final class ReleaseRuns implements AutoCloseable {
     }
 
     /** Releases a step in each way in which it may have been acquired. */
-    private Optional<String> released(Collection<ConfiguredDatum> variants, Step step, Consumer<String> sink) {
+    private Optional<String> release(Collection<ConfiguredDatum> variants, Step step, Consumer<String> sink) {
         Optional<String> failure = Optional.empty();
         for (ConfiguredDatum datum : variants) {
             for (ResourceAgent tool : datum.spec().steps()) {
                 if (tool.step() == step) {
                     Optional<String> reason = tool instanceof ResourceAgent.Driver driver
-                            ? released(datum, driver)
+                            ? release(datum, driver)
                             : failure(runner.run(run(datum, tool), sink).join());
                     failure = failure.or(() -> reason);
                 }
@@ -115,7 +116,7 @@ final class ReleaseRuns implements AutoCloseable {
     }
 
     /** Has a driver release the datum. The driver is started for that, and ends on close. */
-    private Optional<String> released(ConfiguredDatum configuredDatum, ResourceAgent.Driver driver) {
+    private Optional<String> release(ConfiguredDatum configuredDatum, ResourceAgent.Driver driver) {
         SystemSpec system = configuredDatum.spec();
         CompletableFuture<Optional<String>> failure = new CompletableFuture<>();
         // The timeout is for the release. The start of a JVM alone may take longer.
@@ -150,10 +151,10 @@ final class ReleaseRuns implements AutoCloseable {
         // As in a start sweep, the owners are not known.
         Map<String, String> environment = new TreeMap<>(ScriptEnvironment.of(
                 Verb.DOWN.word(),
-                left.releaseTarget().self(),
+                list.releaseTarget().self(),
                 system.name(),
                 datum,
-                left.epoch(),
+                list.epoch(),
                 List.of(),
                 List.of()));
         environment.put(ScriptEnvironment.REASON, ReleaseReason.CLEANUP.word());

@@ -64,7 +64,7 @@ public final class StatusCommand implements Callable<Integer> {
         while (watch) {
             String text;
             try {
-                text = shown(client.get("/v1/status"), textColors);
+                text = render(client.get("/v1/status"), textColors);
             } catch (CliException e) {
                 text = "flip: " + e.getMessage() + "\n";
             }
@@ -72,10 +72,10 @@ public final class StatusCommand implements Callable<Integer> {
             if (spec.commandLine().getOut().checkError()) {
                 return 0; // The reader has closed the pipe.
             }
-            Thread.sleep(WATCH_PERIOD_MS); // Nothing waits for this thread.
+            Thread.sleep(WATCH_PERIOD_MS);
         }
         AdminClient.Response answer = client.get("/v1/status");
-        print(shown(answer, textColors));
+        print(render(answer, textColors));
         return switch (answer.as(StatusReport::fromJson).health()) {
             case HEALTHY -> 0;
             case DEGRADED -> ExitCode.DEGRADED;
@@ -83,10 +83,10 @@ public final class StatusCommand implements Callable<Integer> {
         };
     }
 
-    private String shown(AdminClient.Response answer, TextColors textColors) throws CliException {
+    private String render(AdminClient.Response answer, TextColors textColors) throws CliException {
         StatusReport report = answer.as(StatusReport::fromJson);
         if (elections) {
-            return shownElections(textColors);
+            return renderElections(textColors);
         }
         if (json) {
             return answer.body();
@@ -99,13 +99,12 @@ public final class StatusCommand implements Callable<Integer> {
         return String.join("\n", lines) + "\n";
     }
 
-    private String shownElections(TextColors textColors) throws CliException {
+    private String renderElections(TextColors textColors) throws CliException {
         String text = ElectionPages.readAll(client);
         ElectionTable table = new ElectionTable(textColors, Terminal.columns());
         return (json ? text : String.join("\n", table.lines(ApiJson.read(text, ElectionReport.class)))) + "\n";
     }
 
-    /** A tree keeps the values exact, and the fields of a later version. */
     private void print(String text) {
         spec.commandLine().getOut().print(text);
         spec.commandLine().getOut().flush();

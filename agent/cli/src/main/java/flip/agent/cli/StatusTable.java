@@ -165,7 +165,10 @@ final class StatusTable {
         return (reached == servers ? ", all " : ", " + reached + " of ") + servers + " servers reached";
     }
 
-    /** Names the first data, as a part of the first line. An alert often shows no other line. */
+    /**
+     * Names the first addresses and jobs without an owner, as a part of the first line. An alert often shows no other
+     * line.
+     */
     private static String outages(StatusReport report) {
         List<OutageReport> all = report.outages();
         if (all.isEmpty()) {
@@ -187,7 +190,7 @@ final class StatusTable {
                 .formatted(subject, named.stream().allMatch(OutageReport::certain) ? verb : "may be");
     }
 
-    /** The same for data that are held, and of no use to a client. */
+    /** Names the addresses and jobs that are held but serve no client, as a part of the first line. */
     private static String unserved(StatusReport report) {
         List<String> all = report.systems().values().stream()
                 .flatMap(it ->
@@ -273,7 +276,7 @@ final class StatusTable {
         return table;
     }
 
-    /** One of five words. The page has the same. */
+    /** Returns up, drained, joining, unreachable or down. The page uses the same words. */
     private String state(String id, ServerReport server, StatusReport report) {
         if (!server.isUp()) {
             boolean runs = id.equals(report.server()) || (server.reached() && !server.isDown());

@@ -14,10 +14,9 @@ final class UsageError {
 
     static String line(ParameterException failure) {
         CommandSpec command = failure.getCommandLine().getCommandSpec();
-        String sentence = failure instanceof UnmatchedArgumentException unmatched
+        return failure instanceof UnmatchedArgumentException unmatched
                 ? unmatched(unmatched.getUnmatched().get(0), command)
-                : String.valueOf(failure.getMessage()).replaceAll("\\s*\\R\\s*", " ");
-        return sentence.endsWith("?") ? sentence : sentence + "; see `" + command.qualifiedName() + " --help`";
+                : withHelp(String.valueOf(failure.getMessage()).replaceAll("\\s*\\R\\s*", " "), command);
     }
 
     private static String unmatched(String written, CommandSpec command) {
@@ -26,10 +25,10 @@ final class UsageError {
                     .filter(option -> !option.hidden())
                     .map(OptionSpec::longestName)
                     .toList();
-            return none("option", written, options);
+            return unknown("option", written, options, command);
         }
         return command.subcommands().isEmpty()
-                ? "\"" + written + "\" is one argument too many"
+                ? withHelp("\"" + written + "\" is one argument too many", command)
                 : noCommand(written, command);
     }
 
@@ -39,13 +38,17 @@ final class UsageError {
                 .filter(each -> !each.getValue().getCommandSpec().usageMessage().hidden())
                 .map(each -> each.getKey())
                 .toList();
-        return none("command", written, names);
+        return unknown("command", written, names, above);
     }
 
-    private static String none(String kind, String written, Collection<String> known) {
+    private static String unknown(String kind, String written, Collection<String> known, CommandSpec command) {
         String sentence = "there is no " + kind + " \"" + written + "\"";
         return CloseMatch.of(written, known)
                 .map(meant -> sentence + ": did you mean \"" + meant + "\"?")
-                .orElse(sentence);
+                .orElse(withHelp(sentence, command));
+    }
+
+    private static String withHelp(String sentence, CommandSpec command) {
+        return sentence + "; see `" + command.qualifiedName() + " --help`";
     }
 }

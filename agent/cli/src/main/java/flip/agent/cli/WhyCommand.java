@@ -104,7 +104,7 @@ final class WhyCommand implements Callable<Integer> {
             out.println(ApiJson.write(last));
             return 0;
         }
-        List<String> lines = story(last, status.server());
+        List<String> lines = timeline(last, status.server());
         // The failback often hides the failure that the reader looks for.
         Streams.findLast(matching.stream().filter(it -> it.cause().isFailure()))
                 .filter(it -> it.id() != last.id())
@@ -143,7 +143,7 @@ final class WhyCommand implements Callable<Integer> {
         spec.commandLine().getOut().flush();
     }
 
-    private static List<String> story(Failover failover, String self) {
+    private static List<String> timeline(Failover failover, String self) {
         List<String> lines = new ArrayList<>();
         lines.add("Failover " + failover.id() + ": " + failover.summary() + ".");
         lines.add("Result: " + failover.gapText() + ".");

@@ -61,7 +61,7 @@ public final class NativeKernel implements Kernel {
     /**
      * Loads the native library.
      *
-     * @throws IOException with a sentence, if this host is not supported or the library cannot be loaded
+     * @throws IOException if this host is not supported or the library cannot be loaded
      */
     public static Kernel load() throws IOException {
         // MIPS and SPARC number their errors and flags differently.
@@ -241,7 +241,7 @@ public final class NativeKernel implements Kernel {
         return ready;
     }
 
-    /** Rounds up, or the caller would spin through the last millisecond. */
+    /** Rounds up. Otherwise the caller would spin through the last millisecond. */
     private int millisUntil(Moment deadline) {
         long millis = (deadline.nanos() - now().nanos() + 999_999) / 1_000_000;
         return (int) Math.max(0, Math.min(millis, Integer.MAX_VALUE));

@@ -46,7 +46,7 @@ public final class NetlinkSocket implements AutoCloseable {
     static final int MAX_DUMP_ATTEMPTS = 10;
     private final Kernel kernel;
     private final int family;
-    private int fd = -1;
+    private int fd = Kernel.CLOSED;
     private int sequence;
     private boolean exchanging;
 
@@ -79,7 +79,7 @@ public final class NetlinkSocket implements AutoCloseable {
 
     /** Returns the descriptor, and opens the socket if necessary. */
     public int fd() throws ErrnoException {
-        if (fd < 0) {
+        if (fd == Kernel.CLOSED) {
             fd = kernel.socket(Kernel.AF_NETLINK, Kernel.SOCK_RAW, family);
             if (!trySet(Kernel.SOL_SOCKET, SO_SNDBUFFORCE, QUEUE_BYTES)
                     || !trySet(Kernel.SOL_SOCKET, SO_RCVBUFFORCE, QUEUE_BYTES)) {
@@ -272,9 +272,9 @@ public final class NetlinkSocket implements AutoCloseable {
 
     @Override
     public void close() {
-        if (fd >= 0) {
+        if (fd != Kernel.CLOSED) {
             kernel.close(fd);
-            fd = -1;
+            fd = Kernel.CLOSED;
         }
     }
 }

@@ -79,7 +79,7 @@ public final class JnaLoader {
         System.setProperty("jna.boot.library.path", folder.toAbsolutePath().toString());
         System.setProperty("jna.nounpack", "true");
         System.setProperty("jna.noclasspath", "true");
-        System.setProperty("jna.platform.library.path", ""); // Or JNA runs ldconfig.
+        System.setProperty("jna.platform.library.path", ""); // Otherwise JNA runs ldconfig.
         try {
             loaded = Native.POINTER_SIZE > 0; // Initializes the class, which loads the library.
         } catch (LinkageError e) {
@@ -107,8 +107,7 @@ public final class JnaLoader {
     }
 
     private static Path unpack(byte[] library, Path parent) throws IOException {
-        // Not createTempDirectory: its SecureRandom is slow to start. This fails if the name is
-        // taken.
+        // createTempDirectory would start SecureRandom, which is slow. createDirectory fails if the name is taken.
         Path folder = Files.createDirectory(
                 parent.resolve("flip-jna" + System.nanoTime()),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));

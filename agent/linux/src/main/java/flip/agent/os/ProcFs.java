@@ -29,12 +29,12 @@ public final class ProcFs {
     /** Most reads of a process that starts another program, and the pause between two. */
     private static final int MAX_READS = 50;
 
-    private static final Duration START_PAUSE = Duration.ofMillis(1);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(1);
 
     /** Places of {@code vsize} and {@code env_end} after the name in {@code stat}: proc(5). */
-    private static final int MEMORY = 20;
+    private static final int VSIZE_FIELD = 20;
 
-    private static final int ENVIRONMENT_END = 48;
+    private static final int ENV_END_FIELD = 48;
 
     /** Some kernels do not offer this file. */
     private static final boolean HAS_CHILDREN =
@@ -59,7 +59,7 @@ public final class ProcFs {
     /** Returns the status of a process, unless it is gone. */
     public static Optional<Status> status(ProcessHandle process) {
         List<String> fields = stat(folder(process));
-        return fields.size() <= MEMORY
+        return fields.size() <= VSIZE_FIELD
                 ? Optional.empty()
                 : Optional.of(new Status(
                         fields.get(0).equals("T"),
@@ -117,7 +117,7 @@ public final class ProcFs {
     /** Returns the children of a process. Where the kernel has no list of children, all descendants. */
     public static List<ProcessHandle> children(ProcessHandle parent) {
         if (!parent.isAlive()) {
-            return List.of(); // Its number may be another's.
+            return List.of(); // Another process may have its id by now.
         }
         if (!HAS_CHILDREN) {
             return parent.descendants().toList();
@@ -175,11 +175,11 @@ public final class ProcFs {
                 return environment.orElse("");
             }
             List<String> fields = stat(process);
-            if (fields.size() <= ENVIRONMENT_END || fields.get(MEMORY).equals("0")) {
+            if (fields.size() <= ENV_END_FIELD || fields.get(VSIZE_FIELD).equals("0")) {
                 break; // It has ended, or is a thread of the kernel.
-            } else if (fields.get(ENVIRONMENT_END).equals("0")) {
-                LockSupport.parkNanos(START_PAUSE.toNanos());
-            } else if (fields.get(ENVIRONMENT_END).equals(fields.get(ENVIRONMENT_END - 1))) {
+            } else if (fields.get(ENV_END_FIELD).equals("0")) {
+                LockSupport.parkNanos(RETRY_DELAY.toNanos());
+            } else if (fields.get(ENV_END_FIELD).equals(fields.get(ENV_END_FIELD - 1))) {
                 seenWithout++; // It has none, or the kernel is just filling it in.
             }
         }

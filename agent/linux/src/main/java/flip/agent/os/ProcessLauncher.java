@@ -85,11 +85,11 @@ public final class ProcessLauncher {
         return run(command, TIMEOUT);
     }
 
-    /** The same with another time limit. */
+    /** Runs a short command like {@link #run(List)}, with another timeout. */
     public static Result run(List<String> command, Duration timeout) {
         ProcessKiller killer = new ProcessKiller();
         try {
-            // Not ExecuteWatchdog: it sends only TERM, and the caller would wait for a process
+            // ExecuteWatchdog would send only TERM, and the caller would wait for a process
             // that ignores it, or for a child that holds the output.
             return Threads.callWithTimeout(timeout, () -> execute(command, killer));
         } catch (TimeoutException e) {

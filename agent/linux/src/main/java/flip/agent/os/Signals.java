@@ -28,7 +28,7 @@ public final class Signals {
             Class<?> signal = Class.forName("sun.misc.Signal");
             Class<?> receiver = Class.forName("sun.misc.SignalHandler");
             InvocationHandler invoked = (proxy, method, arguments) -> {
-                once.run(); // The only method that anybody calls.
+                once.run(); // The JDK calls only the handler's method `handle`.
                 return null;
             };
             Method install = signal.getMethod("handle", signal, receiver);

@@ -56,7 +56,7 @@ public final class HostProcesses {
     private final Consumer<String> warnings;
     private final Supplier<Map<String, List<ProcessHandle>>> search;
     private final Set<Account> accounts = ConcurrentHashMap.newKeySet();
-    private volatile long begun;
+    private volatile long searchCount;
 
     // Guarded by this.
     private Snapshot latest = new Snapshot(0, Map.of());
@@ -71,7 +71,7 @@ public final class HostProcesses {
         this(variable, warnings, new Search(ProcFs.ALL, owner(ProcFs.ALL.resolve("self")), variable, warnings));
     }
 
-    /** The same with another search, which returns the processes by their marks. */
+    /** Makes an instance with another search, which returns the processes by their marks. */
     public HostProcesses(
             String variable, Consumer<String> warnings, Supplier<Map<String, List<ProcessHandle>>> search) {
         this.variable = variable;
@@ -125,22 +125,22 @@ public final class HostProcesses {
 
     /** Returns the processes whose environment has that mark. The search begins now or later. */
     public List<ProcessHandle> marked(String mark) {
-        long before = begun;
-        return lookAfter(before).marked().getOrDefault(mark, List.of());
+        long before = searchCount;
+        return snapshotAfter(before).marked().getOrDefault(mark, List.of());
     }
 
-    /** The same for several marks, in one search. */
+    /** Returns the processes with any of these marks, in one search. */
     public List<ProcessHandle> marked(List<String> marks) {
-        Snapshot look = lookAfter(begun);
+        Snapshot snapshot = snapshotAfter(searchCount);
         return marks.stream()
-                .flatMap(it -> look.marked().getOrDefault(it, List.of()).stream())
+                .flatMap(it -> snapshot.marked().getOrDefault(it, List.of()).stream())
                 .toList();
     }
 
-    private synchronized Snapshot lookAfter(long before) {
+    private synchronized Snapshot snapshotAfter(long before) {
         if (latest.number() <= before) {
-            long number = begun + 1;
-            begun = number;
+            long number = searchCount + 1;
+            searchCount = number;
             Map<String, List<ProcessHandle>> marked = new HashMap<>(search.get());
             accounts.forEach(account -> searchAs(account, marked));
             latest = new Snapshot(number, marked);

@@ -34,21 +34,21 @@ final class ApplyCommand implements Callable<Integer> {
     private boolean force;
 
     @Mixin
-    private final ConfirmationPrompt consent;
+    private final ConfirmationPrompt confirmation;
 
     @Mixin
     private CommandClient client = new CommandClient();
 
     ApplyCommand(InputStream in) {
-        consent = new ConfirmationPrompt(in);
+        confirmation = new ConfirmationPrompt(in);
     }
 
     @Override
     public Integer call() throws CliException, IOException {
         Path path = file.isPresent() ? file.get() : ownFile();
-        // Who is asked sees a warning first, so a yes is on purpose.
+        // The prompt follows the warnings, so an answer counts as --force.
         AdminCommand command = new AdminCommand.Apply(
-                ClusterPartReader.read(path, client.err(), ExitCode.FAILED), force || consent.asks());
+                ClusterPartReader.read(path, client.err(), ExitCode.FAILED), force || confirmation.asks());
         CommandResponse preview = client.preview(command);
         if (client.isDryRun()) {
             return client.print(preview);
@@ -56,7 +56,7 @@ final class ApplyCommand implements Callable<Integer> {
         if (!preview.outcome().equals(CommandResponse.UNCHANGED)) {
             client.printPreview(preview);
             if (!force) {
-                consent.require("Apply this?");
+                confirmation.require("Apply this?");
             }
         }
         // What the operator has seen is applied, or nothing.

@@ -65,14 +65,14 @@ final class CommandClient {
         return print(send(command, Optional.empty(), dryRun));
     }
 
-    /** The same, unless another change has come since the preview. */
+    /** Carries out a command that was previewed. The agent refuses it if another change has come since. */
     int run(AdminCommand command, CommandResponse preview) throws CliException {
         return print(send(command, Optional.of(preview.revision()), false));
     }
 
     /**
-     * Like {@link #run}, but repeats a command that is refused, until the time is over. An incomplete one may have been
-     * cancelled.
+     * Like {@link #run}, but repeats a command that is refused, until the timeout. An incomplete command is not
+     * repeated, because somebody may have cancelled it.
      */
     int runWhenPossible(AdminCommand command, Duration timeout) throws CliException {
         Stopwatch watch = Stopwatch.createStarted();

@@ -80,16 +80,16 @@ final class ConfigCommand implements Callable<Integer> {
     private Optional<String> diff = Optional.empty();
 
     @Mixin
-    private final ConfirmationPrompt consent;
+    private final ConfirmationPrompt confirmation;
 
     @Mixin
-    private QueryCommand question = new QueryCommand();
+    private QueryCommand query = new QueryCommand();
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
     ConfigCommand(InputStream in) {
-        consent = new ConfirmationPrompt(in);
+        confirmation = new ConfirmationPrompt(in);
     }
 
     @Override
@@ -97,13 +97,13 @@ final class ConfigCommand implements Callable<Integer> {
         if (diff.isPresent()) {
             return diff(diff.get());
         }
-        ConfigReport report = question.ask(PATH, ConfigReport.class);
+        ConfigReport report = query.ask(PATH, ConfigReport.class);
         if (!save) {
-            return question.print(report, List.of(ApiJson.write(report.configuration())));
+            return query.print(report, List.of(ApiJson.write(report.configuration())));
         }
-        question.client().requireTrustedAgent(); // Its answer names the file to be written.
+        query.client().requireTrustedAgent(); // Its answer names the file to be written.
         Path file = Path.of(report.file());
-        String cannot = "cannot save into " + file + ": ";
+        String errorPrefix = "cannot save into " + file + ": ";
         Path before;
         Optional<Path> keyFile = Optional.empty();
         try {
@@ -129,16 +129,16 @@ final class ConfigCommand implements Callable<Integer> {
             }
             write(real, text, real, Files.getPosixFilePermissions(real));
         } catch (ConfigurationFile.UnreadableFileException e) {
-            throw new CliException(ExitCode.FAILED, cannot + e.getMessage() + ". " + e.remedy());
+            throw new CliException(ExitCode.FAILED, errorPrefix + e.getMessage() + ". " + e.remedy());
         } catch (JsonParseException | IllegalStateException e) {
-            throw new CliException(ExitCode.FAILED, cannot + "it is no JSON object; `flip validate` says where");
+            throw new CliException(ExitCode.FAILED, errorPrefix + "it is no JSON object; `flip validate` says where");
         } catch (IOException e) {
-            throw new CliException(ExitCode.FAILED, cannot + e);
+            throw new CliException(ExitCode.FAILED, errorPrefix + e);
         }
         String message = file + " has the configuration in force"
                 + keyFile.map(it -> ", and " + it + " has the key").orElse("");
         String undo = ShellQuoting.line("mv", before.toString(), file.toString());
-        return question.print(Map.of("message", message, "undo", undo), List.of(message + ". To undo: " + undo));
+        return query.print(Map.of("message", message, "undo", undo), List.of(message + ". To undo: " + undo));
     }
 
     /** The keys that {@code flip key} has put in force, if the file has others. No answer of the agent has a secret. */
@@ -157,12 +157,12 @@ final class ConfigCommand implements Callable<Integer> {
         if (save) {
             throw new CliException(ExitCode.USAGE, "give --diff or --save, not both");
         }
-        ConfigReport report = question.ask(PATH, ConfigReport.class, ExitCode.NOT_COMPARED);
+        ConfigReport report = query.ask(PATH, ConfigReport.class, ExitCode.NOT_COMPARED);
         Path file = Path.of(named.isEmpty() ? report.file() : named);
         List<String> differences = ConfigDifferences.lines(
                 report.configuration().toString(),
                 ClusterPartReader.read(file, spec.commandLine().getErr(), ExitCode.NOT_COMPARED));
-        question.print(
+        query.print(
                 ImmutableMap.of("file", file.toString(), "differences", differences),
                 differences.isEmpty()
                         ? List.of(file + " has the configuration in force")
@@ -182,7 +182,7 @@ final class ConfigCommand implements Callable<Integer> {
                 .isEmpty()) {
             return;
         }
-        StatusReport.Quorum quorum = question.client().status().quorum();
+        StatusReport.Quorum quorum = query.client().status().quorum();
         if (quorum.have() < quorum.need()) {
             throw new CliException(
                     ExitCode.FAILED,
@@ -255,7 +255,7 @@ final class ConfigCommand implements Callable<Integer> {
             PrintWriter err = spec.commandLine().getErr();
             err.println("These programs are new in the file. Once it is saved, they may run as root:");
             added.forEach(line -> err.println("  " + TextSanitizer.printable(line)));
-            consent.require("Do you know and trust each of them?");
+            confirmation.require("Do you know and trust each of them?");
         }
     }
 
@@ -277,7 +277,7 @@ final class ConfigCommand implements Callable<Integer> {
         return Optional.of(lines);
     }
 
-    /** Writes a file in one step, with the owner of another. It has the key. */
+    /** Writes a file atomically, with the owner and group of {@code like}. The text has the key. */
     private static void write(Path file, String text, Path like, Set<PosixFilePermission> mode) throws IOException {
         PosixFileAttributes wanted = Files.readAttributes(like, PosixFileAttributes.class);
         Path temporary = Files.createTempFile(file.resolveSibling(""), ".flip", ".json");

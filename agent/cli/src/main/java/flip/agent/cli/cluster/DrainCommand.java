@@ -50,7 +50,7 @@ final class DrainCommand implements Callable<Integer> {
     private String datum = "";
 
     @Mixin
-    private OrderOptions note = new OrderOptions();
+    private OrderOptions options = new OrderOptions();
 
     @Option(names = "--at-once", description = "Move all addresses together, as always with more than 32.")
     private boolean atOnce;
@@ -71,7 +71,8 @@ final class DrainCommand implements Callable<Integer> {
             throw new CliException(ExitCode.USAGE, "name the server, as in `flip drain web1`");
         }
         String id = server.isEmpty() ? client.agent().status().server() : server;
-        AdminCommand drain = new AdminCommand.Drain(id, system, datum, atOnce, forReboot, note.length, note.reason);
+        AdminCommand drain =
+                new AdminCommand.Drain(id, system, datum, atOnce, forReboot, options.duration, options.reason);
         return forReboot && !client.isDryRun() ? client.runWhenPossible(drain, REBOOT_TIMEOUT) : client.run(drain);
     }
 }

@@ -84,7 +84,7 @@ final class DrillCommand implements Callable<Integer> {
     private String datum = "";
 
     @Mixin
-    private final ConfirmationPrompt consent;
+    private final ConfirmationPrompt confirmation;
 
     @Mixin
     private CommandClient client = new CommandClient();
@@ -93,7 +93,7 @@ final class DrillCommand implements Callable<Integer> {
     private volatile boolean interrupted;
 
     DrillCommand(InputStream in) {
-        consent = new ConfirmationPrompt(in);
+        confirmation = new ConfirmationPrompt(in);
     }
 
     @Override
@@ -103,7 +103,7 @@ final class DrillCommand implements Callable<Integer> {
             return client.print(preview);
         }
         client.printPreview(preview);
-        consent.require("Each move is a short outage. Move these, and back?");
+        confirmation.require("Each move is a short outage. Move these, and back?");
         Runtime.getRuntime().addShutdownHook(Threads.create("flip-drill", this::interrupt));
         try {
             return drillAll(preview);

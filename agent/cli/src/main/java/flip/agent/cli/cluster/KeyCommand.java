@@ -145,11 +145,11 @@ final class KeyCommand {
             footer = "  flip key list")
     static final class ListKeys implements Callable<Integer> {
         @Mixin
-        private QueryCommand question = new QueryCommand();
+        private QueryCommand query = new QueryCommand();
 
         @Override
         public Integer call() throws CliException {
-            return question.show("/v1/keys", KeyReport.class, ListKeys::lines);
+            return query.show("/v1/keys", KeyReport.class, ListKeys::lines);
         }
 
         private static List<String> lines(KeyReport report) {

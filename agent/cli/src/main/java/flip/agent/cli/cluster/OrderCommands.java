@@ -84,7 +84,7 @@ public final class OrderCommands {
         private List<String> words = List.of();
 
         @Mixin
-        private OrderOptions note = new OrderOptions();
+        private OrderOptions options = new OrderOptions();
 
         @Mixin
         private CommandClient client = new CommandClient();
@@ -99,8 +99,8 @@ public final class OrderCommands {
                     words.size() == 3 ? words.get(0) : "",
                     words.get(words.size() - 2),
                     words.get(words.size() - 1),
-                    note.length,
-                    note.reason));
+                    options.duration,
+                    options.reason));
         }
     }
 
@@ -144,14 +144,14 @@ public final class OrderCommands {
             footer = {"  flip pause --for 15m --reason 'new nginx'"})
     static final class Pause implements Callable<Integer> {
         @Mixin
-        private OrderOptions note = new OrderOptions();
+        private OrderOptions options = new OrderOptions();
 
         @Mixin
         private CommandClient client = new CommandClient();
 
         @Override
         public Integer call() throws CliException {
-            return client.run(new AdminCommand.Pause(note.length, note.reason));
+            return client.run(new AdminCommand.Pause(options.duration, options.reason));
         }
     }
 

@@ -8,7 +8,7 @@ final class OrderOptions {
             names = "--for",
             paramLabel = "DURATION",
             description = "End it by itself after this time, such as 10m or 2h.")
-    String length = "";
+    String duration = "";
 
     @Option(names = "--reason", paramLabel = "TEXT", description = "Why. `flip status` shows it on every server.")
     String reason = "";

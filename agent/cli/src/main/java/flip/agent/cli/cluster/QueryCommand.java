@@ -26,7 +26,7 @@ final class QueryCommand {
         return ask(path, type, ExitCode.FAILED);
     }
 
-    /** The same, with another exit code for a refusal. */
+    /** Asks the agent, and fails with this exit code if it refuses. */
     <T> T ask(String path, Class<T> type, int exitCode) throws CliException {
         AdminClient.Response answer = client.get(path);
         if (!answer.isOk()) {

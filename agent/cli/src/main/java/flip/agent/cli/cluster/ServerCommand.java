@@ -78,10 +78,10 @@ final class ServerCommand {
         private CommandClient client = new CommandClient();
 
         @Mixin
-        private final ConfirmationPrompt consent;
+        private final ConfirmationPrompt confirmation;
 
         Remove(InputStream in) {
-            consent = new ConfirmationPrompt(in);
+            confirmation = new ConfirmationPrompt(in);
         }
 
         @Override
@@ -93,7 +93,7 @@ final class ServerCommand {
             }
             if (!preview.warnings().isEmpty()) {
                 client.printPreview(preview);
-                consent.require("Remove " + server + "?");
+                confirmation.require("Remove " + server + "?");
             }
             return client.run(command, preview);
         }

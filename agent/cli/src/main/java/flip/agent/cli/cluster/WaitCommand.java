@@ -73,7 +73,7 @@ final class WaitCommand implements Callable<Integer> {
     private String timeout = "60s";
 
     @Mixin
-    private QueryCommand question = new QueryCommand();
+    private QueryCommand query = new QueryCommand();
 
     @Override
     public Integer call() throws CliException {
@@ -90,7 +90,7 @@ final class WaitCommand implements Callable<Integer> {
             State state;
             int code = ExitCode.UNFINISHED;
             try {
-                state = check(question.client().status());
+                state = check(query.client().status());
             } catch (CliException e) {
                 if (!e.isRetryable()) {
                     throw e;
@@ -100,10 +100,10 @@ final class WaitCommand implements Callable<Integer> {
             }
             Result result = new Result(state.met(), watch.elapsed().toMillis(), state.text());
             if (state.met()) {
-                return question.print(result, List.of(state.text()));
+                return query.print(result, List.of(state.text()));
             }
             if (watch.elapsed().compareTo(limit.get()) >= 0) {
-                question.print(result, List.of());
+                query.print(result, List.of());
                 throw new CliException(code, "gave up after " + timeout + ": " + state.text());
             }
             Uninterruptibles.sleepUninterruptibly(POLL_PERIOD);

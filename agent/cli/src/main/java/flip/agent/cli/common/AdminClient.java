@@ -54,7 +54,7 @@ public final class AdminClient {
     /** Time after which a silent agent counts as hung. */
     private static final long TIMEOUT_SECONDS = 5;
 
-    /** The same for an answer that other servers take part in. The agent gives up before. */
+    /** Timeout of a request in which other servers take part. It is longer than the agent's own timeout. */
     private static final long SLOW_TIMEOUT_SECONDS = 30;
 
     static final int MAX_ANSWER_BYTES = 16 << 20;
@@ -104,7 +104,7 @@ public final class AdminClient {
         }
 
         /** Whether the agent has begun to do what was asked for. */
-        public boolean isTaken() {
+        public boolean isAccepted() {
             return status == 202;
         }
 
@@ -136,7 +136,7 @@ public final class AdminClient {
             }
             try {
                 String json = body();
-                // Each control character has a backslash there. Most answers have none.
+                // JSON escapes each control character, so an answer without a backslash needs no cleaning.
                 return fromJson.apply(
                         json.contains("\\")
                                 ? printable(JsonParser.parseString(json), true).toString()
@@ -146,16 +146,16 @@ public final class AdminClient {
             }
         }
 
-        private static JsonElement printable(JsonElement value, boolean isWhole) {
+        private static JsonElement printable(JsonElement value, boolean isRoot) {
             if (value instanceof JsonObject members) {
                 JsonObject clean = new JsonObject();
                 for (Map.Entry<String, JsonElement> member : members.entrySet()) {
-                    boolean stays = isWhole
+                    boolean isConfiguration = isRoot
                             && member.getKey().equals("configuration")
                             && member.getValue().isJsonObject();
                     clean.add(
                             TextSanitizer.printable(member.getKey()),
-                            stays ? member.getValue() : printable(member.getValue(), false));
+                            isConfiguration ? member.getValue() : printable(member.getValue(), false));
                 }
                 return clean;
             }
@@ -171,7 +171,7 @@ public final class AdminClient {
             out.write(bytes);
         }
 
-        /** The sentence in an error that was answered. It may quote names from other servers. */
+        /** The message of an error response. It may quote names from other servers. */
         public String errorMessage() {
             return TextSanitizer.printable(message()) + (status == 401 ? "; pass it with --token-file" : "");
         }
@@ -196,19 +196,19 @@ public final class AdminClient {
         if (named.isPresent() || Files.exists(DEFAULT_SOCKET)) {
             return named.orElse(DEFAULT_SOCKET);
         }
-        List<Path> others = others();
-        if (others.size() > 1) {
+        List<Path> namedSockets = namedSockets();
+        if (namedSockets.size() > 1) {
             throw new CliException(
                     ExitCode.NO_AGENT,
                     "several agents are on this host; name the socket of one with -s: "
-                            + others.stream().map(Path::toString).collect(joining(", ")),
+                            + namedSockets.stream().map(Path::toString).collect(joining(", ")),
                     false);
         }
-        return others.isEmpty() ? DEFAULT_SOCKET : others.get(0);
+        return namedSockets.isEmpty() ? DEFAULT_SOCKET : namedSockets.get(0);
     }
 
     /** The sockets of agents that share a host. Each has the id of its server as its name. */
-    private static List<Path> others() {
+    private static List<Path> namedSockets() {
         List<Path> found = new ArrayList<>();
         try (DirectoryStream<Path> sockets = Files.newDirectoryStream(FOLDER, "*.sock")) {
             sockets.forEach(found::add);
@@ -255,16 +255,17 @@ public final class AdminClient {
 
     private Response send(String method, String path, String body) throws CliException {
         boolean isSlow = path.equals("/v1/orders") || path.equals("/v1/keys");
-        long limit = isSlow ? SLOW_TIMEOUT_SECONDS : TIMEOUT_SECONDS;
+        long timeoutSeconds = isSlow ? SLOW_TIMEOUT_SECONDS : TIMEOUT_SECONDS;
         if (remote.isEmpty()) {
             remote = remoteAgent();
         }
         if (remote.isPresent()) {
-            return remote.get().send(method, path, body, Duration.ofSeconds(limit));
+            return remote.get().send(method, path, body, Duration.ofSeconds(timeoutSeconds));
         }
         String head = method + " " + path + " HTTP/1.1\r\nHost: flip\r\nConnection: close\r\n";
         int length = body.getBytes(StandardCharsets.UTF_8).length;
-        return sendToSocket(head + "Content-Length: " + length + "\r\n\r\n" + body, limit, method.equals("POST"));
+        return sendToSocket(
+                head + "Content-Length: " + length + "\r\n\r\n" + body, timeoutSeconds, method.equals("POST"));
     }
 
     /** Options count before variables, and FLIP_SOCKET before FLIP_URL. */
@@ -290,11 +291,11 @@ public final class AdminClient {
         return Optional.ofNullable(System.getenv(name)).filter(it -> !it.isEmpty());
     }
 
-    private Response sendToSocket(String request, long limit, boolean isCommand) throws CliException {
+    private Response sendToSocket(String request, long timeoutSeconds, boolean isCommand) throws CliException {
         Path path = socket();
         boolean sent = false;
         try (SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
-            CompletableFuture.delayedExecutor(limit, SECONDS).execute(() -> close(channel));
+            CompletableFuture.delayedExecutor(timeoutSeconds, SECONDS).execute(() -> close(channel));
             channel.connect(UnixDomainSocketAddress.of(path));
             agentUser =
                     channel.getOption(ExtendedSocketOptions.SO_PEERCRED).user().getName();
@@ -303,10 +304,12 @@ public final class AdminClient {
             return answer(Channels.newInputStream(channel).readNBytes(MAX_ANSWER_BYTES));
         } catch (AsynchronousCloseException e) {
             throw sent && isCommand
-                    ? unanswered("waited " + limit + " s")
-                    : silent(path, "no answer for " + limit + " s");
+                    ? unanswered("waited " + timeoutSeconds + " s")
+                    : noAgent(path, "no answer for " + timeoutSeconds + " s");
         } catch (IOException e) {
-            throw sent && isCommand ? unanswered("the connection ended") : silent(path, String.valueOf(e.getMessage()));
+            throw sent && isCommand
+                    ? unanswered("the connection ended")
+                    : noAgent(path, String.valueOf(e.getMessage()));
         }
     }
 
@@ -327,7 +330,7 @@ public final class AdminClient {
                         + "), and the command may have begun: see `flip status` on another server");
     }
 
-    private static CliException silent(Path socket, String reason) {
+    private static CliException noAgent(Path socket, String reason) {
         // A folder that this user may not read hides whether the socket is there.
         boolean isForbidden = !Files.notExists(socket) && !Files.isWritable(socket);
         String what = isForbidden

@@ -25,7 +25,7 @@ public final class ServerOptions {
         return config;
     }
 
-    /** The server that an operator named, which wins over the file. */
+    /** The server that an operator named, which overrides the file. */
     public Optional<String> id() {
         return LocalIdSource.named(id);
     }

@@ -71,7 +71,7 @@ public final class Table {
         return text + " ".repeat(width - Terminal.width(text));
     }
 
-    /** Heading of a column of data. What is no address counts as a job. */
+    /** Heading of a column of data. Any entry that is no address counts as a job. */
     public static String dataHeading(Stream<String> data) {
         List<String> kinds = data.map(it -> IpAddress.ofDatum(it).isPresent() ? "ADDRESS" : "JOB")
                 .distinct()

@@ -33,10 +33,10 @@ public final class Terminal {
             return UNBOUNDED;
         }
         // The size of a window may change at any time.
-        String of = "/proc/" + ProcessHandle.current().pid() + "/fd/1";
-        ProcessLauncher.Result asked = ProcessLauncher.run(List.of("sh", "-c", "stty size <" + of));
-        Matcher size = SIZE.matcher(asked.output());
-        int columns = asked.isOk() && size.matches() ? Integer.parseInt(size.group(1)) : 0;
+        String stdout = "/proc/" + ProcessHandle.current().pid() + "/fd/1";
+        ProcessLauncher.Result result = ProcessLauncher.run(List.of("sh", "-c", "stty size <" + stdout));
+        Matcher size = SIZE.matcher(result.output());
+        int columns = result.isOk() && size.matches() ? Integer.parseInt(size.group(1)) : 0;
         return columns == 0 ? UNBOUNDED : Math.max(MIN_COLUMNS, columns);
     }
 

@@ -8,10 +8,10 @@ import java.nio.file.Path;
 public final class TextColors {
     private static final String ESCAPE = "\u001b[";
 
-    private final boolean coloured;
+    private final boolean enabled;
 
-    public TextColors(boolean coloured) {
-        this.coloured = coloured;
+    public TextColors(boolean enabled) {
+        this.enabled = enabled;
     }
 
     /** The colors for the standard output of this process. */
@@ -35,26 +35,26 @@ public final class TextColors {
     }
 
     public String good(String text) {
-        return in("32", text);
+        return paint("32", text);
     }
 
     public String warning(String text) {
-        return in("33", text);
+        return paint("33", text);
     }
 
     public String bad(String text) {
-        return in("31", text);
+        return paint("31", text);
     }
 
     public String faint(String text) {
-        return in("2", text);
+        return paint("2", text);
     }
 
     public String strong(String text) {
-        return in("1", text);
+        return paint("1", text);
     }
 
-    private String in(String code, String text) {
-        return coloured && !text.isEmpty() ? ESCAPE + code + "m" + text + ESCAPE + "0m" : text;
+    private String paint(String code, String text) {
+        return enabled && !text.isEmpty() ? ESCAPE + code + "m" + text + ESCAPE + "0m" : text;
     }
 }

@@ -14,7 +14,7 @@ public final class WitnessOption {
     public static final String DESCRIPTION =
             "The third vote of two servers: " + CHOICES + ". With a gateway, an address can have two owners.";
 
-    /** The owner claims after half of this time, so a claim of half a second ends well within its lease. */
+    /** The owner asks for the casting vote after half of this time. An answer within half a second keeps its lease. */
     public static final long STORE_PING_TIMEOUT_MILLIS = 1500;
 
     private static final String GATEWAY = "gateway=";

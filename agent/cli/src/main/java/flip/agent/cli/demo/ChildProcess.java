@@ -17,10 +17,10 @@ final class ChildProcess {
     static Process start(List<String> command) throws CliException {
         try {
             Process process = ProcessLauncher.helper(command).start();
-            String said = process.inputReader().readLine();
-            if (!"ready".equals(said)) {
+            String firstLine = process.inputReader().readLine();
+            if (!"ready".equals(firstLine)) {
                 process.destroyForcibly();
-                throw new IOException(said);
+                throw new IOException(firstLine);
             }
             return process;
         } catch (IOException e) {
@@ -28,12 +28,12 @@ final class ChildProcess {
         }
     }
 
-    /** Ends a process, and waits until it has cleaned up. A line says that the demo still runs. */
+    /** Ends a process, and waits until it has cleaned up. The line feed tells it that the demo was not killed. */
     static void end(Process process) {
         try (OutputStream input = process.getOutputStream()) {
             input.write('\n');
         } catch (IOException e) {
-            process.destroyForcibly(); // It does not read any more.
+            process.destroyForcibly(); // The process has closed its input.
         }
         process.onExit().join();
     }

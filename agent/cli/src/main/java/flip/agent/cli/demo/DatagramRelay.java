@@ -68,14 +68,14 @@ final class DatagramRelay implements DemoNetwork {
                 ports.add(port);
                 ServerSocket listener = new ServerSocket(port, 0, InetAddresses.forString(publicAddress(server)));
                 listeners.add(listener);
-                Threads.create("flip-demo-relay", () -> passConnections(listener))
+                Threads.create("flip-demo-relay", () -> relayConnections(listener))
                         .start();
             }
         } catch (IOException | UncheckedIOException e) {
             throw new CliException(
                     ExitCode.FAILED, "cannot listen on the loopback addresses 127.0.1.*: " + e.getMessage());
         }
-        Threads.create("flip-demo-relay", this::pass).start();
+        Threads.create("flip-demo-relay", this::relayDatagrams).start();
     }
 
     /** Address under which the other servers know a server. */
@@ -157,13 +157,13 @@ final class DatagramRelay implements DemoNetwork {
     }
 
     /** Passes long messages on. Each has a connection of its own, and no answer comes on that. */
-    private void passConnections(ServerSocket listener) {
+    private void relayConnections(ServerSocket listener) {
         while (!listener.isClosed()) {
-            passConnection(listener);
+            relayConnection(listener);
         }
     }
 
-    private void passConnection(ServerSocket listener) {
+    private void relayConnection(ServerSocket listener) {
         try (Socket from = listener.accept();
                 Socket to = new Socket(InetAddresses.forString(AGENTS), listener.getLocalPort())) {
             from.setSoTimeout(READ_TIMEOUT_MILLIS);
@@ -175,11 +175,11 @@ final class DatagramRelay implements DemoNetwork {
         }
     }
 
-    private void pass() {
+    private void relayDatagrams() {
         ByteBuffer datagram = ByteBuffer.allocate(MAX_BYTES);
         try {
             while (selector.isOpen()) {
-                selector.select(key -> passAll(key, datagram));
+                selector.select(key -> relayPending(key, datagram));
             }
         } catch (ClosedSelectorException e) {
             return; // Closed while it waited: the demo is over.
@@ -188,7 +188,7 @@ final class DatagramRelay implements DemoNetwork {
         }
     }
 
-    private void passAll(SelectionKey key, ByteBuffer datagram) {
+    private void relayPending(SelectionKey key, ByteBuffer datagram) {
         DatagramChannel channel = (DatagramChannel) key.channel();
         InetSocketAddress to = (InetSocketAddress) key.attachment();
         try {

@@ -150,7 +150,7 @@ final class DemoCluster implements AutoCloseable {
         }
         Process host = hosts.remove(server);
         if (host != null) {
-            network.plug(server, false); // It must not even say that its agent is gone.
+            network.plug(server, false); // A host without power sends no last will.
             ChildProcess.end(host);
         }
     }

@@ -51,7 +51,7 @@ public final class DemoCommand implements Callable<Integer> {
     @Option(
             names = "--script",
             description = "Break the servers one after the other, without keys, and time each failover.")
-    private boolean tour;
+    private boolean isScripted;
 
     @Option(names = "--pair", description = "Run two servers, with a shared folder as their witness.")
     private boolean isPair;
@@ -66,11 +66,11 @@ public final class DemoCommand implements Callable<Integer> {
         String terminal = stty("-g").output().strip();
         Process cleaner = ChildProcess.start(List.of("sh", "-c", CLEANER, "sh", folder.toString(), terminal));
         DemoCluster cluster = new DemoCluster(launcher, folder, network(), isPair);
-        // However the demo ends, also by a signal.
+        // The hook cleans up however the demo ends, also by a signal.
         Runtime.getRuntime().addShutdownHook(Threads.create("flip-demo-end", () -> end(cluster, cleaner)));
         PrintWriter out = spec.commandLine().getOut();
         TextColors textColors = TextColors.ofOutput();
-        if (tour) {
+        if (isScripted) {
             out.println(cluster.title(textColors));
             out.println(cluster.invitation(textColors));
             new DemoScenario(cluster, out, textColors).run();

@@ -15,7 +15,7 @@ import java.util.List;
  * only votes. In a pair, a witness takes the place of the third.
  */
 final class DemoConfig {
-    /** The one that the tour does everything to. */
+    /** The server that {@link DemoScenario} breaks. */
     static final String FIRST = "web1";
 
     static final String SECOND = "web2";

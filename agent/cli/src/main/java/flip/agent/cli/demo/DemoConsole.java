@@ -16,7 +16,7 @@ import java.util.List;
 final class DemoConsole {
     private static final long POLL_PERIOD_MS = 100;
 
-    /** So many fit on a terminal of 24 lines, beside the rest. */
+    /** With this many events, the whole screen fits into 24 lines. */
     private static final int MAX_EVENT_LINES = 5;
 
     private final DemoCluster cluster;
@@ -25,7 +25,7 @@ final class DemoConsole {
     private final boolean isTerminal;
     private final Path launcher;
     private final FailoverTimer timer = new FailoverTimer();
-    private final Deque<String> news = new ArrayDeque<>();
+    private final Deque<String> events = new ArrayDeque<>();
     private List<String> shown = List.of();
     private boolean hasMajority;
 
@@ -116,15 +116,15 @@ final class DemoConsole {
     }
 
     private void addEvent(String line) {
-        if (news.size() == MAX_EVENT_LINES) {
-            news.removeFirst();
+        if (events.size() == MAX_EVENT_LINES) {
+            events.removeFirst();
         }
-        news.addLast(line);
+        events.addLast(line);
     }
 
     private void show(DemoSnapshot snapshot) {
         timer.lines(snapshot).forEach(line -> addEvent("   " + line));
-        // A server that has won goes on without the witness.
+        // In a pair, the server with the casting vote needs no majority.
         if (hasMajority && !snapshot.hasMajority() && !cluster.isPair()) {
             addEvent("No two servers can talk now, so none may hold an address.");
         }
@@ -132,7 +132,7 @@ final class DemoConsole {
         int columns = Terminal.columns();
         List<String> lines = new ArrayList<>(snapshot.lines(textColors, columns));
         lines.add("");
-        news.forEach(line -> lines.add(Terminal.wrapped(line, columns)));
+        events.forEach(line -> lines.add(Terminal.wrapped(line, columns)));
         if (lines.equals(shown)) {
             return;
         }

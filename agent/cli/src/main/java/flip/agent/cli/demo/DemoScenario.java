@@ -28,13 +28,13 @@ final class DemoScenario {
             holdings(Map.of(DemoConfig.SECOND, List.of(DemoConfig.FIRST_ADDRESS, DemoConfig.SECOND_ADDRESS)));
 
     /** For a process to start on a busy machine, and to run for the 5 s that {@code mature} asks for. */
-    private static final Duration START_BOUND = Duration.ofSeconds(60);
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
 
     /** More than {@code ping_timeout} and {@code guard}, on a busy machine. */
-    private static final Duration FAILOVER_BOUND = Duration.ofSeconds(6);
+    private static final Duration FAILOVER_TIMEOUT = Duration.ofSeconds(6);
 
     /** Several times as long as a failover takes. */
-    private static final Duration PARTITION = Duration.ofSeconds(6);
+    private static final Duration PARTITION_DURATION = Duration.ofSeconds(6);
 
     private static final String INDENT = "   ";
     private static final Duration POLL_PERIOD = Duration.ofMillis(50);
@@ -43,7 +43,7 @@ final class DemoScenario {
     private final PrintWriter out;
     private final TextColors textColors;
     private final FailoverTimer timer = new FailoverTimer();
-    private int chapter;
+    private int step;
 
     DemoScenario(DemoCluster cluster, PrintWriter out, TextColors textColors) {
         this.cluster = cluster;
@@ -58,32 +58,32 @@ final class DemoScenario {
         for (int server = 0; server < DemoConfig.SERVERS.size(); server++) {
             cluster.powerOn(server);
         }
-        await(START_BOUND, this::isAllUp);
+        await(START_TIMEOUT, this::whyNotAllUp);
 
         begin(DemoConfig.FIRST + " loses its power");
         cluster.powerOff(first);
-        await(FAILOVER_BOUND, snapshot -> differing(snapshot, WITHOUT_FIRST));
+        await(FAILOVER_TIMEOUT, snapshot -> differing(snapshot, WITHOUT_FIRST));
 
         begin(DemoConfig.FIRST + " has power again");
         cluster.powerOn(first);
-        await(START_BOUND, this::isAllUp);
+        await(START_TIMEOUT, this::whyNotAllUp);
 
         begin("The cable of " + DemoConfig.FIRST + " is pulled: it runs on, alone");
         cluster.plug(first, false);
-        await(FAILOVER_BOUND, snapshot -> differing(snapshot, WITHOUT_FIRST));
+        await(FAILOVER_TIMEOUT, snapshot -> differing(snapshot, WITHOUT_FIRST));
 
         begin("The cable is plugged in again");
         cluster.plug(first, true);
-        await(FAILOVER_BOUND, this::isAllUp);
+        await(FAILOVER_TIMEOUT, this::whyNotAllUp);
 
         begin("All cables are pulled: no two servers can talk, so none may hold an address");
         cluster.plugAll(false);
-        await(FAILOVER_BOUND, snapshot -> differing(snapshot, new TreeMap<>()));
-        staysEmpty();
+        await(FAILOVER_TIMEOUT, snapshot -> differing(snapshot, new TreeMap<>()));
+        requireNoOwner();
 
         begin("All cables are plugged in again");
         cluster.plugAll(true);
-        await(FAILOVER_BOUND, this::isAllUp);
+        await(FAILOVER_TIMEOUT, this::whyNotAllUp);
 
         out.println();
         out.println(textColors.good("All went as README.md says."));
@@ -91,7 +91,7 @@ final class DemoScenario {
     }
 
     /** First reason why not every server is healthy and holds its own address; empty if all are. */
-    private Optional<String> isAllUp(DemoSnapshot snapshot) {
+    private Optional<String> whyNotAllUp(DemoSnapshot snapshot) {
         return differing(snapshot, ALL_UP)
                 .or(() -> snapshot.servers().stream()
                         .filter(server -> !server.isWitness() && !server.isReady())
@@ -115,31 +115,31 @@ final class DemoScenario {
     }
 
     private void begin(String title) throws CliException {
-        chapter++;
+        step++;
         out.println();
-        out.println(textColors.strong(chapter + ". " + title));
+        out.println(textColors.strong(step + ". " + title));
         if (out.checkError()) {
             throw new CliException(ExitCode.FAILED, "the tour ends early, because nobody reads what it shows");
         }
         timer.restart();
     }
 
-    /** Looks until nothing is missing any more. */
-    private void await(Duration bound, Function<DemoSnapshot, Optional<String>> missing)
+    /** Polls until the function names nothing that is missing. */
+    private void await(Duration timeout, Function<DemoSnapshot, Optional<String>> missing)
             throws CliException, InterruptedException {
-        Optional<String> left = missing.apply(look());
+        Optional<String> left = missing.apply(poll());
         while (left.isPresent()) {
-            if (timer.elapsed().compareTo(bound) > 0) {
-                throw failed("within " + FailoverTimer.seconds(bound) + ": " + left.get());
+            if (timer.elapsed().compareTo(timeout) > 0) {
+                throw failed("within " + FailoverTimer.seconds(timeout) + ": " + left.get());
             }
             Thread.sleep(POLL_PERIOD.toMillis()); // Pause between two snapshots.
-            left = missing.apply(look());
+            left = missing.apply(poll());
         }
     }
 
-    private void staysEmpty() throws CliException, InterruptedException {
-        while (timer.elapsed().compareTo(PARTITION) < 0) {
-            Optional<String> taken = differing(look(), new TreeMap<>());
+    private void requireNoOwner() throws CliException, InterruptedException {
+        while (timer.elapsed().compareTo(PARTITION_DURATION) < 0) {
+            Optional<String> taken = differing(poll(), new TreeMap<>());
             if (taken.isPresent()) {
                 throw failed("without a majority: " + taken.get());
             }
@@ -147,8 +147,8 @@ final class DemoScenario {
         }
     }
 
-    /** Looks at all servers, and tells what has changed. */
-    private DemoSnapshot look() throws CliException {
+    /** Takes a snapshot, prints its changes, and fails if an address has two owners. */
+    private DemoSnapshot poll() throws CliException {
         DemoSnapshot snapshot = cluster.snapshot();
         timer.lines(snapshot).forEach(line -> out.println(INDENT + line));
         out.flush();
@@ -164,7 +164,7 @@ final class DemoScenario {
     }
 
     private CliException failed(String how) {
-        return new CliException(ExitCode.FAILED, "step " + chapter + " did not end " + how);
+        return new CliException(ExitCode.FAILED, "step " + step + " did not end " + how);
     }
 
     private static SortedMap<String, List<String>> holdings(Map<String, List<String>> map) {

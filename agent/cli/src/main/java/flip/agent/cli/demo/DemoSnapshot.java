@@ -35,7 +35,7 @@ record DemoSnapshot(List<Server> servers) {
             return report.map(status -> status.lease().held()).orElse(false);
         }
 
-        /** Tells whether all is well for the next fault. In a pair, neither server may still decide alone. */
+        /** Tells whether all is well for the next fault. In a pair, neither server may still have the casting vote. */
         boolean isReady() {
             return hasLease()
                     && report.filter(status -> status.health() == Health.HEALTHY && status.failuresTolerated() > 0)

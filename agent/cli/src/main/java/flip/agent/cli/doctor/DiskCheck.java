@@ -29,19 +29,19 @@ final class DiskCheck {
 
     Finding finding() {
         if (Files.notExists(dataDir)) {
-            Path above = dataDir.toAbsolutePath();
-            while (above.getParent() != null && Files.notExists(above)) {
-                above = above.getParent();
+            Path ancestor = dataDir.toAbsolutePath();
+            while (ancestor.getParent() != null && Files.notExists(ancestor)) {
+                ancestor = ancestor.getParent();
             }
-            return Files.isDirectory(above) && Files.isWritable(above)
+            return Files.isDirectory(ancestor) && Files.isWritable(ancestor)
                     ? Finding.ok("data_dir", dataDir + " will be made at the first start")
                     : Finding.fail(
                             "data_dir",
-                            dataDir + " does not exist, and cannot be made in " + above,
+                            dataDir + " does not exist, and cannot be made in " + ancestor,
                             "make it, for the agent's user only");
         }
         try {
-            return told(longest());
+            return judge(longest());
         } catch (IOException e) {
             if (Files.isWritable(dataDir) && dataDir.toFile().getUsableSpace() < (long) TRIALS * TRIAL_BYTES) {
                 return Finding.fail(
@@ -56,7 +56,7 @@ final class DiskCheck {
         }
     }
 
-    private Finding told(Duration longest) {
+    private Finding judge(Duration longest) {
         String found = "a write is durable after " + Math.round(longest.toNanos() / 1e5) / 10.0 + " ms";
         return longest.compareTo(guard) < 0
                 ? Finding.ok("data_dir", found)

@@ -65,7 +65,7 @@ public final class DoctorCommand implements Callable<Integer> {
             names = {"-s", "--socket"},
             paramLabel = "SOCKET",
             description = "The agent's management socket (the one of the configuration).")
-    private String socket = "";
+    private Optional<Path> socket = Optional.empty();
 
     @Option(
             names = "--json",
@@ -136,7 +136,7 @@ public final class DoctorCommand implements Callable<Integer> {
         findings.addAll(JobsCheck.findings(systems, agent));
         findings.addAll(new SystemsCheck(systems, settings, agent).findings());
         findings.addAll(KernelCheck.findings(systems, settings.self()));
-        if (agent.isEmpty()) { // An agent hears by itself who else has its addresses.
+        if (agent.isEmpty()) { // A running agent finds address conflicts by itself.
             findings.addAll(NeighboursCheck.findings(systems, settings));
         }
         findings.addAll(new MembersCheck(settings, StartSettings.inForce(settings), agent).findings());
@@ -176,11 +176,11 @@ public final class DoctorCommand implements Callable<Integer> {
 
     /** The status of the agent that runs here, from any of the sockets that it may have. */
     private Optional<StatusReport> agent(Settings settings, List<Finding> findings) {
-        List<Path> sockets = socket.isEmpty()
-                ? List.of(settings.adminSocket(), settings.dataDir().resolve("flip.sock"))
-                : List.of(Path.of(socket));
-        String trouble = "";
-        boolean isOtherAgent = false;
+        List<Path> sockets = socket.map(List::of)
+                .orElseGet(
+                        () -> List.of(settings.adminSocket(), settings.dataDir().resolve("flip.sock")));
+        List<String> errors = new ArrayList<>();
+        Optional<String> otherAgent = Optional.empty();
         for (Path each : sockets) {
             try {
                 StatusReport report = new AdminClient(each).status();
@@ -189,18 +189,17 @@ public final class DoctorCommand implements Callable<Integer> {
                             "agent", "runs, as process " + report.agent().pid()));
                     return Optional.of(report);
                 }
-                isOtherAgent = true;
-                trouble = "the agent at " + each + " is that of " + report.server();
+                otherAgent = Optional.of("the agent at " + each + " is that of " + report.server());
             } catch (CliException e) {
-                trouble = trouble.isEmpty() ? String.valueOf(e.getMessage()) : trouble;
+                errors.add(String.valueOf(e.getMessage()));
             }
         }
         findings.add(
-                !isOtherAgent && isUnused(settings.dataDir())
+                otherAgent.isEmpty() && isUnused(settings.dataDir())
                         ? Finding.ok("agent", "has not run here yet. Run this again after its start, for more checks")
                         : Finding.warn(
                                 "agent",
-                                "does not run: " + trouble,
+                                "does not run: " + otherAgent.orElseGet(() -> errors.get(0)),
                                 "run this again while the agent runs: it knows more"));
         return Optional.empty();
     }

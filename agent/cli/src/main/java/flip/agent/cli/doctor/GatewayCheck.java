@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Checks a gateway that is the witness, with the probe that the agent sends when it claims. */
+/** Checks a gateway that is the witness, with the probe that the agent sends for the casting vote. */
 final class GatewayCheck {
     private static final String GATEWAY = "gateway";
     private static final String OWNER = "other owner";

@@ -50,7 +50,7 @@ final class HostCheck {
         if (!"Linux".equals(System.getProperty("os.name"))) {
             return List.of();
         }
-        String without = "without the helper, neighbours may take minutes to find an address";
+        String consequence = "without the helper, neighbours may take minutes to find an address";
         return systems.stream()
                 .filter(spec -> !(spec.firstStep() instanceof ResourceAgent.Driver))
                 .flatMap(spec -> spec.groups().stream())
@@ -58,8 +58,8 @@ final class HostCheck {
                 .map(datum -> datum.id().contains(":"))
                 .distinct()
                 .map(isIpv6 -> isIpv6
-                        ? program("ndptool", false, without, "libndp-tools")
-                        : program("arping", false, without, "iputils-arping"))
+                        ? program("ndptool", false, consequence, "libndp-tools")
+                        : program("arping", false, consequence, "iputils-arping"))
                 .toList();
     }
 
@@ -89,7 +89,7 @@ final class HostCheck {
         return List.of(
                 program(
                         "ip",
-                        hasDriver || !isThere("ifconfig"),
+                        hasDriver || !isInstalled("ifconfig"),
                         hasDriver ? "ip_driver does not start" : "the scripts need it, or ifconfig",
                         "iproute2"),
                 tool);
@@ -98,20 +98,20 @@ final class HostCheck {
     /**
      * Checks a program.
      *
-     * @param without what happens if it is missing
-     * @param where the package of Debian that has it
+     * @param consequence what happens if it is missing
+     * @param debianPackage the package of Debian that has it
      */
-    private Finding program(String name, boolean isNeeded, String without, String where) {
-        if (isThere(name)) {
+    private Finding program(String name, boolean isNeeded, String consequence, String debianPackage) {
+        if (isInstalled(name)) {
             return Finding.ok(name, "is installed");
         }
-        String found = "is missing: " + without;
-        String remedy = "install it (Debian: apt-get install " + where + ")";
+        String found = "is missing: " + consequence;
+        String remedy = "install it (Debian: apt-get install " + debianPackage + ")";
         return isNeeded ? Finding.fail(name, found, remedy) : Finding.warn(name, found, remedy);
     }
 
     /** Whether a program exists, also outside the path of an unprivileged user. */
-    private boolean isThere(String program) {
+    private boolean isInstalled(String program) {
         return path.stream()
                 .map(folder -> folder.resolve(program))
                 .anyMatch(file -> Files.isRegularFile(file) && Files.isExecutable(file));

@@ -46,22 +46,22 @@ final class InterfaceCheck {
 
     private List<Finding> findings(SystemSpec system, String name) throws SocketException {
         String check = "interface " + name;
-        Optional<String> main = Interfaces.primaryName(name);
-        if (main.isEmpty()) {
+        Optional<String> primaryName = Interfaces.primaryName(name);
+        if (primaryName.isEmpty()) {
             return List.of(Finding.fail(
                     check,
                     "system %s needs it, but this host has only %s".formatted(system.name(), devices()),
                     "correct `interface`, or set it for this server in its `config`"));
         }
         List<Finding> findings = new ArrayList<>();
-        if (!Interfaces.hasCarrier(main.get())) {
+        if (!Interfaces.hasCarrier(primaryName.get())) {
             findings.add(Finding.warn(
                     check,
                     "has no carrier, so other servers hold system " + system.name(),
                     "look at its cable, or run `ip link set dev " + ShellQuoting.quoted(name) + " up`"));
         }
         // The kernel drops all routes of an interface together with its last IPv4 address.
-        if (!moving.isEmpty() && !name.equals("lo") && !hasOwnAddress(main.get())) {
+        if (!moving.isEmpty() && !name.equals("lo") && !hasOwnAddress(primaryName.get())) {
             findings.add(Finding.warn(
                     check,
                     "has no IPv4 address of its own, so the kernel deletes its routes when"
@@ -73,9 +73,9 @@ final class InterfaceCheck {
         return findings;
     }
 
-    private boolean hasOwnAddress(String main) throws SocketException {
+    private boolean hasOwnAddress(String primaryName) throws SocketException {
         // Java does not find an interface that has no address.
-        return Optional.ofNullable(NetworkInterface.getByName(main)).stream()
+        return Optional.ofNullable(NetworkInterface.getByName(primaryName)).stream()
                 .flatMap(NetworkInterface::inetAddresses)
                 .anyMatch(address -> address instanceof Inet4Address && !moving.contains(address));
     }

@@ -31,7 +31,7 @@ final class MembersCheck {
 
     private final Settings file;
 
-    /** With the configuration in force, which says where the agents listen. */
+    /** The settings with the configuration in force, which says where the agents listen. */
     private final Settings settings;
 
     private final Optional<StatusReport> agent;
@@ -60,9 +60,9 @@ final class MembersCheck {
         }
         for (Server server : settings.clusterSpec().configuration().roster().servers()) {
             if (!server.id().equals(settings.self())) {
-                Optional<ServerReport> seen = agent.flatMap(
+                Optional<ServerReport> report = agent.flatMap(
                         it -> Optional.ofNullable(it.servers().get(server.id().value())));
-                findings.addAll(seen.map(it -> List.of(knownCause(server).orElseGet(() -> seen(server, it))))
+                findings.addAll(report.map(it -> List.of(knownCause(server).orElseGet(() -> ofReport(server, it))))
                         .orElseGet(() -> routes(server)));
                 if (!self.isMultihomed()) {
                     server.hosts().forEach(host -> source(self, server, host).ifPresent(findings::add));
@@ -166,7 +166,7 @@ final class MembersCheck {
                 .map(it -> Finding.fail("server " + id, "is not reached: " + it.message(), it.remedy()));
     }
 
-    private static Finding seen(Server server, ServerReport report) {
+    private static Finding ofReport(Server server, ServerReport report) {
         String check = "server " + server.id();
         if (report.reached()) {
             return Finding.ok(check, "is reached: a round trip takes " + report.roundTripUs() / 1000.0 + " ms");

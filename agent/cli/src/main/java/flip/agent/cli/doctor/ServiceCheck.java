@@ -30,10 +30,12 @@ final class ServiceCheck {
     }
 
     List<Finding> findings() {
-        String unit = agent.map(it -> unit(it.agent().pid())).orElse(DEFAULT_UNIT);
-        if (unit.isEmpty()) {
-            return List.of(Finding.warn("service", "the agent runs under no service manager", REMEDY));
-        }
+        Optional<String> unit = agent.isPresent() ? unit(agent.get().agent().pid()) : Optional.of(DEFAULT_UNIT);
+        return unit.map(this::findings)
+                .orElseGet(() -> List.of(Finding.warn("service", "the agent runs under no service manager", REMEDY)));
+    }
+
+    private List<Finding> findings(String unit) {
         String properties = "LoadState,ExecStopPost," + SandboxCheck.PROPERTIES;
         ProcessLauncher.Result shown = ProcessLauncher.run(List.of("systemctl", "show", "-p", properties, unit));
         List<Finding> findings = new ArrayList<>(List.of(release(unit, shown)));
@@ -56,17 +58,17 @@ final class ServiceCheck {
     }
 
     /** The unit of a process; empty if it has none. */
-    private static String unit(long process) {
+    private static Optional<String> unit(long process) {
         try {
             return unitIn(Files.readString(Path.of("/proc/" + process + "/cgroup")));
         } catch (IOException e) {
-            return ""; // The process belongs to another user, or this is not Linux.
+            return Optional.empty(); // The process belongs to another user, or this is not Linux.
         }
     }
 
     /** The unit in a list of control groups; empty if there is none. */
-    static String unitIn(String groups) {
+    static Optional<String> unitIn(String groups) {
         Matcher unit = UNIT.matcher(groups.strip());
-        return unit.find() ? unit.group(1) : "";
+        return unit.find() ? Optional.of(unit.group(1)) : Optional.empty();
     }
 }

@@ -58,7 +58,7 @@ final class StoreCheck {
                 .orElseGet(() -> timed(program, trial.claimTime(), pingTimeout));
     }
 
-    /** W2: the owner claims when half of its lease is left. */
+    /** W2: the owner asks for the casting vote when half of its lease is left. */
     static Finding timed(String program, Duration took, Duration pingTimeout) {
         String found = "%s gives the casting vote to one server only, and answers in %d ms"
                 .formatted(program, took.toMillis());

@@ -55,7 +55,7 @@ final class SystemsCheck {
         resourceAgents.stream().map(this::resourceAgent).forEach(findings::add);
 
         unlisted.forEach(found -> findings.add(Finding.fail("programs", found, "list it")));
-        systems.stream().map(this::killed).forEach(findings::add);
+        systems.stream().map(this::checkCleanup).forEach(findings::add);
         return findings;
     }
 
@@ -68,7 +68,7 @@ final class SystemsCheck {
         return Finding.fail("script " + name, reason, "");
     }
 
-    private Finding killed(SystemSpec spec) {
+    private Finding checkCleanup(SystemSpec spec) {
         String check = "system " + spec.name();
         if (!(spec.firstStep() instanceof ResourceAgent.Driver driver)) {
             String found = "is held by scripts: it stays when the agent is killed, until `flip release`" + " runs";

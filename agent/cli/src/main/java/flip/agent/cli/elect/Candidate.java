@@ -24,11 +24,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Waits until it leads a path, and then runs one command under the permit. */
 final class Candidate implements ElectionListener {
-    /** These are passed on. The numbers are those of asm-generic/signal.h. */
+    /** The signals that are passed on to the command. The numbers are those of asm-generic/signal.h. */
     private static final Map<String, Integer> SIGNALS =
             Map.of("HUP", 1, "INT", 2, "USR1", 10, "USR2", 12, "TERM", 15, "WINCH", 28);
 
-    /** These end the wait, with the exit code of a shell. They also cancel the hold. */
+    /** The signals that end the wait, with the exit code of a shell. They also cancel the hold. */
     private static final Set<String> STOP_SIGNALS = Set.of("HUP", "INT", "TERM");
 
     /** A terminal sends these to the whole process group. */
@@ -47,7 +47,7 @@ final class Candidate implements ElectionListener {
     private final CompletableFuture<Election> election = new CompletableFuture<>();
     private final CompletableFuture<JobDriver> driver = new CompletableFuture<>();
 
-    /** Empty if a signal came first. */
+    /** Completes with the fencing token, or with nothing if a signal came first. */
     private final CompletableFuture<OptionalLong> token = new CompletableFuture<>();
 
     private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
@@ -61,7 +61,7 @@ final class Candidate implements ElectionListener {
 
     private volatile int stopCode;
 
-    /** Without a limit, it waits for ever. */
+    /** Makes a candidate. Without a {@code waitLimit}, it waits for ever. */
     Candidate(CandidateSettings settings, @Nullable WaitLimit waitLimit, Duration hold, PrintWriter err) {
         this.settings = settings;
         this.waitLimit = waitLimit;
@@ -81,19 +81,21 @@ final class Candidate implements ElectionListener {
             Election joined = Election.join(settings.path(), options, this);
             election.complete(joined);
             if (givesUp(joined)) {
-                return ExitCode.OTHER_LEADER; // Without a message, which cron would mail.
+                return ExitCode.OTHER_LEADER; // Nothing is printed, because cron would mail it.
             }
-            OptionalLong won = token.join();
-            long wonAtNanos = System.nanoTime();
+            OptionalLong fencingToken = token.join();
+            long selectedAtNanos = System.nanoTime();
             OptionalInt exitCode = OptionalInt.of(stopCode);
-            if (won.isPresent()) {
-                jobs.setLock(settings.lock(won.getAsLong()));
-                exitCode = jobs.run(command, Map.of("FLIP_TOKEN", String.valueOf(won.getAsLong())), joined::remaining);
+            if (fencingToken.isPresent()) {
+                jobs.setLock(settings.lock(fencingToken.getAsLong()));
+                exitCode = jobs.run(
+                        command, Map.of("FLIP_TOKEN", String.valueOf(fencingToken.getAsLong())), joined::remaining);
             }
-            // E1: not after a failure. Leaving frees the lock at once, so the command must be gone.
+            // E1: leaving frees the lock at once, so the command must be gone. After an exception it may not be, so
+            // this is no finally block.
             commandEnded.complete(true);
             if (exitCode.isPresent()) {
-                keepLock(hold.minusNanos(System.nanoTime() - wonAtNanos));
+                keepLock(hold.minusNanos(System.nanoTime() - selectedAtNanos));
             }
             holdEnded.complete(true);
             joined.close();
@@ -106,15 +108,15 @@ final class Candidate implements ElectionListener {
     }
 
     @Override
-    public void selected(long won) {
-        token.complete(OptionalLong.of(won));
+    public void selected(long fencingToken) {
+        token.complete(OptionalLong.of(fencingToken));
     }
 
     /** E1: returns only when the command is gone, because the client then frees the lock. */
     @Override
     public void deselected() {
         Election joined = election.join();
-        joined.close(); // Or the client would join again.
+        joined.close(); // Otherwise the client would join again.
         boolean resigns = joined.stopReason()
                 .filter(reason -> reason.code() == StopReason.Code.RESIGN)
                 .isPresent();
@@ -184,7 +186,7 @@ final class Candidate implements ElectionListener {
         }
     }
 
-    /** Without a reason, the driver was first: it has not heard of the last permit in time. */
+    /** The client has no reason if the driver stopped the command first, because a renewal reached it too late. */
     private String describeLoss(String detail) {
         String reason =
                 election.join().stopReason().map(StopReason::message).orElse("the permit was not renewed in time");

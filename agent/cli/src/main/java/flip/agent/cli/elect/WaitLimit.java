@@ -20,7 +20,7 @@ import java.util.concurrent.TimeoutException;
 record WaitLimit(Duration waitTime, Duration answerTimeout) {
     private static final Duration POLL_PERIOD = Duration.ofMillis(50);
 
-    /** The winner is named just before it is selected, and ids need not be unique. Only its token tells it apart. */
+    /** A leader is named just before it is selected, and ids need not be unique. Only its token tells it apart. */
     static final Duration SELECTION_TIMEOUT = Duration.ofSeconds(1);
 
     /**

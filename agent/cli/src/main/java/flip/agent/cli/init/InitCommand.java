@@ -115,7 +115,7 @@ public final class InitCommand implements Callable<Integer> {
     private int port = 2200;
 
     @Option(names = "--witness", paramLabel = "KIND", description = WitnessOption.DESCRIPTION)
-    private String witness = "";
+    private Optional<String> witness = Optional.empty();
 
     @Option(
             names = "--profile",
@@ -125,7 +125,7 @@ public final class InitCommand implements Callable<Integer> {
     private String profile = "";
 
     @Option(names = "--no-arbiter", description = "All servers hold addresses, the last one, too.")
-    private boolean allHold;
+    private boolean noArbiter;
 
     @Option(names = "--elections-only", description = "No address moves. Programs on all servers elect their leaders.")
     private boolean electionsOnly;
@@ -160,11 +160,11 @@ public final class InitCommand implements Callable<Integer> {
         }
         NewCluster cluster;
         try {
-            requireWritable(target); // Before any question is asked.
+            requireWritable(target); // The operator should not answer questions in vain.
             cluster = cluster();
             Path draft = draft(target);
             Files.writeString(draft, cluster.toJson(SharedSecrets.random()));
-            put(draft, target);
+            moveIntoPlace(draft, target);
         } catch (IOException e) {
             throw new CliException(
                     ExitCode.FAILED,
@@ -202,7 +202,7 @@ public final class InitCommand implements Callable<Integer> {
     }
 
     /** Moves the draft to its place. Somebody may have written a file there since the first look. */
-    private void put(Path draft, Path target) throws IOException {
+    private void moveIntoPlace(Path draft, Path target) throws IOException {
         CopyOption[] how = force ? new CopyOption[] {REPLACE_EXISTING} : new CopyOption[0];
         try {
             Files.move(draft, target, how);
@@ -231,17 +231,17 @@ public final class InitCommand implements Callable<Integer> {
                 servers,
                 typed,
                 "Which servers are there, as in web1=10.0.0.1 web2=10.0.0.2?"
-                        + (electionsOnly || allHold ? "" : " Of three or more, the last one only votes."),
-                words -> checked(new Votes(words, Witness.NONE), List.of(), ""));
+                        + (electionsOnly || noArbiter ? "" : " Of three or more, the last one only votes."),
+                words -> withoutAddresses(new Votes(words, Witness.NONE)));
         Votes all = votes(named, typed);
         if (electionsOnly) {
-            return checked(all, List.of(), "");
+            return withoutAddresses(all);
         }
         List<String> moving = answer(
                 addresses,
                 typed,
                 "Which addresses move between them, as in 10.0.0.50?",
-                words -> checked(all, words, "eth0")); // Any name: the real one comes next.
+                words -> checked(all, words, "eth0")); // Any name will do, because the real one is asked for next.
         List<String> name = answer(
                 device,
                 typed,
@@ -256,13 +256,13 @@ public final class InitCommand implements Callable<Integer> {
     /** Finds the third vote of two servers: in the option, or else by a question. */
     private Votes votes(List<String> named, BufferedReader typed) throws CliException, IOException {
         if (named.size() > PAIR) {
-            if (!witness.isEmpty()) {
+            if (witness.isPresent()) {
                 throw refused("a witness is for two servers, not for " + named.size() + ": leave --witness out");
             }
             return new Votes(named, Witness.NONE);
         }
-        if (!witness.isEmpty()) {
-            return withWitness(named, witness);
+        if (witness.isPresent()) {
+            return withWitness(named, witness.get());
         }
         if (!isTerminal.getAsBoolean()) {
             throw refused("two servers alone cannot tell a dead neighbour from a cut cable: add --witness "
@@ -270,11 +270,7 @@ public final class InitCommand implements Callable<Integer> {
         }
         return withThirdVote(
                 named,
-                answer(
-                        List.of(),
-                        typed,
-                        WITNESS_QUESTION,
-                        words -> checked(withThirdVote(named, words), List.of(), "")));
+                answer(List.of(), typed, WITNESS_QUESTION, words -> withoutAddresses(withThirdVote(named, words))));
     }
 
     private Votes withThirdVote(List<String> pair, List<String> answer) throws CliException {
@@ -291,7 +287,7 @@ public final class InitCommand implements Callable<Integer> {
             if (electionsOnly) {
                 throw refused("elections need one leader at all times, and a gateway cannot promise that: use a store");
             }
-            // Here, or the question for the addresses would refuse each answer.
+            // The gateway is checked now. Otherwise a wrong one would fail each answer to the next question.
             Optional<IpAddress> address = IpAddress.parseVirtual(gateway.address());
             if (address.isEmpty()
                     || address.get().isLoopback()
@@ -344,6 +340,10 @@ public final class InitCommand implements Callable<Integer> {
         }
     }
 
+    private NewCluster withoutAddresses(Votes votes) throws CliException {
+        return checked(votes, List.of(), "");
+    }
+
     /** The cluster, if its configuration has no error. */
     private NewCluster checked(Votes votes, List<String> addresses, String device) throws CliException {
         Map<String, String> all = new LinkedHashMap<>();
@@ -360,15 +360,15 @@ public final class InitCommand implements Callable<Integer> {
             throw refused("a cluster needs at least two servers, not " + all.size());
         }
         // A gateway is refused without an address, and that may still be asked for.
-        boolean isEarly = addresses.isEmpty() && votes.witness() instanceof Witness.Gateway;
+        boolean defersGateway = addresses.isEmpty() && votes.witness() instanceof Witness.Gateway;
         NewCluster cluster = new NewCluster(
                 ImmutableMap.copyOf(all),
-                !allHold && all.size() > PAIR,
+                !noArbiter && all.size() > PAIR,
                 port,
                 ImmutableList.copyOf(addresses),
                 device,
                 checkUrl,
-                isEarly ? Witness.NONE : votes.witness(),
+                defersGateway ? Witness.NONE : votes.witness(),
                 profile);
         String json = cluster.toJson(SharedSecrets.random());
         for (Problem problem : ConfigurationFile.read(json, file, new LocalIdSource.Anyone(), true)

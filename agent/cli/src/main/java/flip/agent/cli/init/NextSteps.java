@@ -4,16 +4,15 @@ import com.google.common.collect.ImmutableList;
 import flip.agent.cli.common.WitnessOption;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.HttpSettings;
+import flip.agent.os.ShellQuoting;
 import flip.membership.protocol.Witness;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 
 /** The commands that follow when a configuration is written, ready to be copied. */
 final class NextSteps {
-    private static final Pattern PLAIN = Pattern.compile("[\\w./@:=+-]+");
 
     private final Path file;
     private final Optional<Path> sources;
@@ -77,9 +76,9 @@ final class NextSteps {
     private Optional<String> copy(String ip) {
         String from = shown(file);
         if (!isHere.test(ip)) {
-            // As scp takes it.
+            // scp needs brackets around an IPv6 address.
             String host = ip.indexOf(':') >= 0 ? "[" + ip + "]" : ip;
-            String to = quoted("root@" + host + ":" + ConfigurationFile.DEFAULT_PATH);
+            String to = ShellQuoting.quoted("root@" + host + ":" + ConfigurationFile.DEFAULT_PATH);
             return Optional.of("  scp " + from + " " + to);
         }
         return file.toString().equals(ConfigurationFile.DEFAULT_PATH)
@@ -91,10 +90,6 @@ final class NextSteps {
     private static String shown(Path path) {
         Path here = Path.of("").toAbsolutePath();
         boolean below = path.startsWith(here) && here.getNameCount() > 0;
-        return quoted((below ? here.relativize(path) : path).toString());
-    }
-
-    private static String quoted(String word) {
-        return PLAIN.matcher(word).matches() ? word : "'" + word.replace("'", "'\\''") + "'";
+        return ShellQuoting.quoted((below ? here.relativize(path) : path).toString());
     }
 }

@@ -89,7 +89,7 @@ public final class ImportCommand implements Callable<Integer> {
     private Map<String, String> arbiters = new LinkedHashMap<>();
 
     @Option(names = "--witness", paramLabel = "KIND", description = WitnessOption.DESCRIPTION)
-    private String witness = "";
+    private Optional<String> witness = Optional.empty();
 
     @Option(
             names = "--unsafe",
@@ -114,7 +114,7 @@ public final class ImportCommand implements Callable<Integer> {
             throw failed("the arbiter has the name of another server: give it its own");
         }
         int voters = translation.servers().size() + arbiters.size();
-        Witness thirdVote = witness.isEmpty() ? Witness.NONE : parsedWitness();
+        Witness thirdVote = parseWitness();
         if (!thirdVote.equals(Witness.NONE)) {
             if (voters != 2) {
                 throw failed("a witness is for two servers, not for " + voters + ": leave --witness out");
@@ -156,10 +156,10 @@ public final class ImportCommand implements Callable<Integer> {
         return needsAction ? ACTION_NEEDED : 0;
     }
 
-    /** Here the exit code of a wrong usage would also mean that the file is written. */
-    private Witness parsedWitness() throws CliException {
+    /** Reports a wrong value like the other errors of the import, which all say that no file is written. */
+    private Witness parseWitness() throws CliException {
         try {
-            return WitnessOption.parse(witness);
+            return witness.isPresent() ? WitnessOption.parse(witness.get()) : Witness.NONE;
         } catch (CliException e) {
             throw failed(String.valueOf(e.getMessage()));
         }

@@ -63,8 +63,8 @@ final class Priorities {
         if (given.isPresent() || withFile.contains(group.router()) || group.priority() != first.priority()) {
             return given.orElse(group.priority());
         }
-        boolean isClear = first.startsAsMaster() && !first.hasWeights() && routers.size() == 2;
-        Optional<Integer> answer = isClear
+        boolean isObvious = first.startsAsMaster() && !first.hasWeights() && routers.size() == 2;
+        Optional<Integer> answer = isObvious
                 ? Optional.empty()
                 : source.ask("%s has the priority %d in %s. Which has %s?"
                         .formatted(first.router(), first.priority(), first.name(), group.router()));

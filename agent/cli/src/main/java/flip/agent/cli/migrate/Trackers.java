@@ -265,7 +265,7 @@ final class Trackers {
             line.dismiss();
         }
         if (words.size() == 1 || !words.get(0).startsWith("/")) {
-            // Otherwise flip would pass the datum, or search scripts_dir in place of PATH.
+            // Without env, flip would pass the address as an argument, or search scripts_dir in place of PATH.
             words.add(0, "/usr/bin/env");
         }
         return words;

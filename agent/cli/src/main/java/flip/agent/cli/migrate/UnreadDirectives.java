@@ -14,7 +14,7 @@ final class UnreadDirectives {
     private static final Advice UNKNOWN =
             new Advice("", Rank.ACTION, "it is left out; look for a counterpart in docs/reference/configuration.md");
 
-    /** The first whose pattern matches counts. */
+    /** The first advice whose pattern matches is used. */
     private static final ImmutableList<Advice> ADVICE = ImmutableList.of(
             new Advice("authentication", Rank.NOT_NEEDED, "the \"key\" seals every packet"),
             new Advice(
@@ -63,7 +63,8 @@ final class UnreadDirectives {
 
     static void report(List<Directive> files, Translation to) {
         Map<String, Set<String>> places = new LinkedHashMap<>();
-        files.forEach(file -> file.all("global_defs")); // So its lines are named one by one.
+        files.forEach(
+                file -> file.all("global_defs")); // Marks the block as read, so that its lines are named one by one.
         for (Directive line : files.stream().flatMap(Directive::unread).toList()) {
             if (line.isRead()) {
                 to.note(

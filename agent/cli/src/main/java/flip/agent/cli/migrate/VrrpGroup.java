@@ -102,7 +102,7 @@ record VrrpGroup(
                 trackers.read(block, allowsWeights || block.equals(head));
                 calls.addAll(NotifyScript.read(block, scripts, to));
             }
-            // Each instance has one, and only a virtual MAC needs it.
+            // Every instance has a virtual_router_id, and only a virtual MAC needs it. So it gets no note.
             instances.forEach(it -> it.all("virtual_router_id").forEach(Directive::dismiss));
             // keepalived reads the state of each instance, and their order does not matter.
             boolean startsAsMaster =

@@ -49,7 +49,7 @@ final class VrrpSystem {
         Map<String, Object> group = new LinkedHashMap<>();
         if (notifies) {
             system.put("notify", to.scriptName());
-            // Not in the system's config: an address outside of the group may be on the standby.
+            // The key goes into the group's config, because an address outside of the group may be on the standby.
             group.put("config", Map.of("notify", name));
             to.notifyScript().add(name, routers);
         }

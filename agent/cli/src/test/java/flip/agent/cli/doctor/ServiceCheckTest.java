@@ -10,7 +10,7 @@ class ServiceCheckTest {
     @ParameterizedTest
     @ValueSource(strings = {"flip.service", "flip-web.service", "flip@a\\x2db.service"})
     void theUnitIsFoundAboveItsOwnGroups(String unit) {
-        assertThat(ServiceCheck.unitIn("0::/system.slice/" + unit + "/jobs\n")).isEqualTo(unit);
+        assertThat(ServiceCheck.unitIn("0::/system.slice/" + unit + "/jobs\n")).hasValue(unit);
     }
 
     @ParameterizedTest

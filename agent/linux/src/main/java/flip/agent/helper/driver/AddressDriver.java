@@ -104,10 +104,11 @@ public final class AddressDriver {
     private void serve(NetlinkSocket changes) throws IOException {
         while (true) {
             boolean notified = !agent.await(nextDue(), List.of(changes.fd())).isEmpty();
-            Moment heard = kernel.now(); // Before the reading: a pause of this process is no silence of
-            // the agent.
+            // The clock is read before the lines, so that a pause of this process is not taken for a silent agent.
+            Moment polledAt = kernel.now();
             List<String> lines = agent.receive();
-            holdings.endSuspensions(kernel.now()); // First: an alive must not resume what is too old.
+            // Suspensions end before the commands run, so that no alive resumes an expired one.
+            holdings.endSuspensions(kernel.now());
             for (List<Command> batch : Command.batches(lines)) {
                 execute(batch);
             }
@@ -117,13 +118,13 @@ public final class AddressDriver {
             endLeases();
             if (!will.isPresent() || !holdings.held().isEmpty()) {
                 willDue = Moment.FOREVER;
-            } else if (!willDue.isAfter(heard)) {
+            } else if (!willDue.isAfter(polledAt)) {
                 return;
             }
             if (notified && holdings.needsAudit(changes.notifications())) {
-                auditDue = Moment.earlier(auditDue, heard.plus(AUDIT_DELAY));
+                auditDue = Moment.earlier(auditDue, polledAt.plus(AUDIT_DELAY));
             }
-            if (!auditDue.isAfter(heard)) {
+            if (!auditDue.isAfter(polledAt)) {
                 audit();
             }
             holdings.announcements().runDue(kernel.now());

@@ -73,7 +73,7 @@ public final class Holdings implements AutoCloseable {
     /** Leftovers whose connections through NAT may still be there. Only a release has the config that decides. */
     private final Set<InetAddress> removedLeftovers = new HashSet<>();
 
-    // Work for finish().
+    // The fields below collect the work for finish().
     private final List<VirtualAddress> acquired = new ArrayList<>();
     private final Set<InetAddress> arrived = new HashSet<>();
     private final Set<AddressKey> removed = new HashSet<>();
@@ -87,7 +87,7 @@ public final class Holdings implements AutoCloseable {
         rtnetlink = new Rtnetlink(kernel);
         addresses = new AddressManager(kernel, log);
         connections = new ConnectionKiller(kernel, log);
-        // No packet filter sees an announcement.
+        // Announcements bypass the packet filter, so the scheduler checks the lease.
         announcements = AnnouncementScheduler.forTakeover(kernel, log, it -> isLeased(it.system()));
     }
 
@@ -431,7 +431,8 @@ public final class Holdings implements AutoCloseable {
         } catch (IOException e) {
             keys.forEach(key -> failures.put(key, Reply.reason(e)));
         }
-        connections.endTranslated(translated); // No kernel lease covers these without their address.
+        // No kernel lease covers connections through NAT once their address is gone.
+        connections.endTranslated(translated);
         keys.removeAll(failures.keySet());
         keys.forEach(this::forget);
         return failures;
@@ -528,7 +529,7 @@ public final class Holdings implements AutoCloseable {
                 }
             }
         } catch (IOException e) {
-            return true; // As good as lost.
+            return true; // A damaged notification counts as a lost one.
         }
         return notifications.overrun()
                 || (!changedInterfaces.isEmpty()
@@ -549,7 +550,7 @@ public final class Holdings implements AutoCloseable {
         }
         List<VirtualAddress> gone = new ArrayList<>();
         List<VirtualAddress> back = new ArrayList<>();
-        List<VirtualAddress> fragile = new ArrayList<>();
+        List<VirtualAddress> networkDependent = new ArrayList<>();
         for (VirtualAddress address : held.all()) {
             if (!working.contains(address.key())) {
                 if (lost.add(address.key())) {
@@ -561,12 +562,12 @@ public final class Holdings implements AutoCloseable {
                 back.add(address);
             }
             if (dependsOnHostNetwork(address) && isLeased(address.system())) {
-                fragile.add(address);
+                networkDependent.add(address);
             }
         }
         announcements.stop(gone);
         announcements.start(kernel.now(), back);
-        repair(fragile);
+        repair(networkDependent);
         return gone;
     }
 
@@ -583,12 +584,12 @@ public final class Holdings implements AutoCloseable {
                         : spec.prefix() < 128 && spec.options().kernelLease());
     }
 
-    private void repair(List<VirtualAddress> fragile) {
-        if (fragile.isEmpty()) {
+    private void repair(List<VirtualAddress> networkDependent) {
+        if (networkDependent.isEmpty()) {
             return;
         }
         try {
-            addresses.add(fragile).values().forEach(log::warn);
+            addresses.add(networkDependent).values().forEach(log::warn);
         } catch (IOException e) {
             log.warn("cannot put routes back: " + e.getMessage());
         }

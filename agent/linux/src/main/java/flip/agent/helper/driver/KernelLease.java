@@ -50,7 +50,7 @@ final class KernelLease {
     /** How long the filling of a slot may take, and so the least that a lease ends early. */
     private static final Duration BASE_ALLOWANCE = Duration.ofMillis(4);
 
-    /** Generous, because a second try would cost as much again. */
+    /** The allowance for each address. It is generous, because a second try would cost as much again. */
     private static final long ALLOWANCE_PER_ADDRESS_NANOS = 8_000;
 
     /** In the kernel's ticks, a shorter timeout could become 0, which means without end. */
@@ -125,7 +125,7 @@ final class KernelLease {
 
     /** See {@link PacketFilter#renew}. */
     Map<String, Refusal> renew(Map<String, Moment> leaseEnds, Map<AddressKey, String> added) {
-        // Noted before the kernel is asked: whatever it may guard has to be unguarded later.
+        // The addresses are noted before the kernel is asked, because whatever it may guard must be unguarded later.
         systems.putAll(added);
         unleased.removeAll(added.keySet());
         Map<String, Refusal> refusals = new HashMap<>();

@@ -25,7 +25,7 @@ final class LastWill {
     private final Kernel kernel;
     private final Log log;
 
-    /** By address family. They are opened early, because later the host may have none left. */
+    /** The sockets, by address family. They are opened early, because later the host may have none left. */
     private final Map<Integer, Integer> sockets = new HashMap<>();
 
     /** Why receivers are left out. The agent renews the will often, so each reason is logged once. */

@@ -141,8 +141,8 @@ final class LeaseTables {
                 SETS.replace("$v", "6"),
                 "set places4 { type mark . ipv4_addr; }\n",
                 "set places6 { type mark . ipv6_addr; }\n",
-                // Before and after NAT, so that an address which only leads to a container is
-                // guarded, too. Packets of other hosts also pass there.
+                // These hooks run before and after NAT, so an address that only leads to a container is guarded, too.
+                // Packets of other hosts also pass there.
                 ipHook("incoming", "prerouting priority -300", "to", "daddr", dropToHere),
                 ipHook("own", "output priority -300", "own_to", "daddr", dropToHere),
                 ipHook("outgoing", "postrouting priority 300", "from", "saddr", dropFromHere),

@@ -30,7 +30,9 @@ import javax.net.ssl.SSLEngine;
 public final class HttpsWorker {
     private static final int MAX_REASON_LENGTH = 500;
 
-    /** Has system properties. They may include passwords, and any user can read a command line. */
+    /**
+     * The variable that carries system properties. They may include passwords, and any user can read a command line.
+     */
     private static final String PROPERTIES = "FLIP_HTTPS_PROPERTIES";
 
     private HttpsWorker() {}
@@ -56,7 +58,7 @@ public final class HttpsWorker {
     }
 
     public static void main(String[] arguments) throws IOException {
-        setProperties(); // First: Java reads most of them only once.
+        setProperties(); // This comes first, because Java reads most properties only once.
         Thread.setDefaultUncaughtExceptionHandler((thread, fault) -> end(fault.toString()));
         Threads.setFailureHandler(fault -> end(fault.toString()));
         warmUp();

@@ -49,7 +49,7 @@ final class Job {
     private Moment killAt = Moment.FOREVER;
     private boolean termDue;
 
-    /** Stays set, whatever lease comes later. */
+    /** Whether the job's lease has ended. A later lease does not reset this. */
     private boolean unleased;
 
     Job(
@@ -95,7 +95,7 @@ final class Job {
         return phase == Phase.RUNNING || phase == Phase.ENDING;
     }
 
-    /** Only after the launch has succeeded. */
+    /** Returns the processes. Call this only after the launch has succeeded. */
     JobProcesses processes() {
         return launch.join().processes();
     }

@@ -150,7 +150,7 @@ public final class JobSupervisor {
         agent.send("hello", "1");
         while (!agent.isClosed() || !jobs.isEmpty()) {
             awaitWork();
-            advanceJobs(); // First: after a pause of this host, a lease may be over.
+            advanceJobs(); // Jobs come before requests, because a lease may have ended in a pause of this host.
             agent.receive().forEach(this::handle);
             if (releaser != null && agent.isClosed()) {
                 killDeadline = Moment.earlier(killDeadline, kernel.now().plus(ABANDONED_GRACE));

@@ -42,7 +42,8 @@ public final class JobSweeper {
 
     /** Returns the sweeper for the drivers of an agent. Sweep only while holding the lock. */
     public static JobSweeper of(DriverLock lock) throws IOException {
-        // Not the path: a host sees the processes of its containers, which may use the same one.
+        // The owner is the inode, not the path. A host sees the processes of its containers, which may use the same
+        // path.
         Map<String, Object> file = Files.readAttributes(Path.of("/proc/self/fd/" + lock.fd()), "unix:dev,ino");
         return new JobSweeper(file.get("dev") + "-" + file.get("ino"), Optional.of(Path.of(lock.path() + ".cgroup")));
     }

@@ -29,8 +29,8 @@ public final class Announcer implements AutoCloseable {
     private final Kernel kernel;
     private final Rtnetlink rtnetlink;
 
-    /** One for all interfaces: closing takes 15 ms, and a lease may end meanwhile. */
-    private int packetSocket = -1;
+    /** All interfaces share one socket, because closing takes 15 ms, and a lease may end meanwhile. */
+    private int packetSocket = Kernel.CLOSED;
 
     public Announcer(Kernel kernel) {
         this.kernel = kernel;
@@ -96,7 +96,7 @@ public final class Announcer implements AutoCloseable {
         }
     }
 
-    /** Asks each time, because the MAC may change. */
+    /** Reads the interface each time, because the MAC may change. */
     private Link link(AddressKey key) throws IOException {
         Link link = rtnetlink.link(key.index());
         if (!link.isLoopback() && (link.type() != Ethernet.ARPHRD_ETHER || !link.hasArp())) {
@@ -134,8 +134,7 @@ public final class Announcer implements AutoCloseable {
             kernel.setsockopt(socket, IPPROTO_IPV6, IPV6_UNICAST_HOPS, NdpMessage.HOP_LIMIT);
             kernel.setsockopt(socket, IPPROTO_IPV6, IPV6_MULTICAST_LOOP, 0);
             if (message.type() == NdpMessage.ND_NEIGHBOR_ADVERT) {
-                // So only an address that is here is announced, and a kernel lease covers the
-                // packet.
+                // The bind fails unless the address is here. It also puts the packet under the kernel lease.
                 kernel.bind(socket, Structs.socketAddress(message.target(), 0, link.index()));
             }
             kernel.sendto(socket, message.encode(), Structs.socketAddress(destination, 0, link.index()));
@@ -165,7 +164,7 @@ public final class Announcer implements AutoCloseable {
     }
 
     private int packetSocket() throws ErrnoException {
-        if (packetSocket < 0) {
+        if (packetSocket == Kernel.CLOSED) {
             try {
                 packetSocket = kernel.socket(Kernel.AF_PACKET, Kernel.SOCK_RAW, 0);
             } catch (ErrnoException e) {
@@ -176,9 +175,9 @@ public final class Announcer implements AutoCloseable {
     }
 
     private void closePacketSocket() {
-        if (packetSocket >= 0) {
+        if (packetSocket != Kernel.CLOSED) {
             kernel.close(packetSocket);
-            packetSocket = -1;
+            packetSocket = Kernel.CLOSED;
         }
     }
 

@@ -29,7 +29,7 @@ import java.util.Set;
  * of neighbours.
  */
 public final class GatewayProbe implements AutoCloseable {
-    /** Counted, not timed: a thread that was held up must still ask. */
+    /** Rounds are counted and not timed, so that a thread that was paused still sends all of them. */
     private static final int ROUNDS = 3;
 
     /**

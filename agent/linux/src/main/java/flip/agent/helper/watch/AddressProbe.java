@@ -7,7 +7,7 @@ import java.time.Duration;
 final class AddressProbe {
     private static final Duration PERIOD = Duration.ofMillis(50);
 
-    /** Counted, not timed: a watch that was held up must still ask. */
+    /** Probes are counted and not timed, so that a watch that was paused still sends all of them. */
     private static final int MAX_UNANSWERED = 3;
 
     /** A machine must answer for so long. An agent removes a stray address within 5 s. */

@@ -41,9 +41,9 @@ final class ConflictDetector implements AutoCloseable {
     private final Map<String, AddressProbe> probes = new LinkedHashMap<>();
 
     /** By the name in the config. */
-    private final Map<String, Port> ports = new HashMap<>();
+    private final Map<String, WatchedInterface> interfaces = new HashMap<>();
 
-    /** FOREVER outside of a pause. */
+    /** When the reading of packets resumes; FOREVER outside of a pause. */
     private Moment resumeAt = Moment.FOREVER;
 
     ConflictDetector(
@@ -59,11 +59,11 @@ final class ConflictDetector implements AutoCloseable {
     /** Reports the rivals of an address from now on. The name must not be in use. */
     void watch(String name, VirtualAddress address) {
         specs.put(name, address.spec());
-        Port port = port(address.spec());
-        port.names
+        WatchedInterface watched = interfaceOf(address.spec());
+        watched.names
                 .computeIfAbsent(address.address(), unused -> new ArrayList<>(1))
                 .add(name);
-        port.listen(address.index(), Set.of(address.address()));
+        watched.listen(address.index(), Set.of(address.address()));
     }
 
     /** Begins to ask who has an address. The name must not be in use. */
@@ -79,7 +79,7 @@ final class ConflictDetector implements AutoCloseable {
         }
         probes.remove(name);
         rivals.forget(name);
-        Map<InetAddress, List<String>> names = port(spec).names;
+        Map<InetAddress, List<String>> names = interfaceOf(spec).names;
         List<String> sharing = Objects.requireNonNull(names.get(spec.address()));
         sharing.remove(name);
         if (sharing.isEmpty()) {
@@ -89,11 +89,11 @@ final class ConflictDetector implements AutoCloseable {
 
     /** Returns whether any name stands for this address. */
     boolean watches(AddressSpec spec) {
-        return port(spec).names.containsKey(spec.address());
+        return interfaceOf(spec).names.containsKey(spec.address());
     }
 
     boolean isDeafAnywhere() {
-        return ports.values().stream().anyMatch(port -> port.deaf);
+        return interfaces.values().stream().anyMatch(watched -> watched.deaf);
     }
 
     /**
@@ -104,20 +104,20 @@ final class ConflictDetector implements AutoCloseable {
      */
     Map<String, Integer> checkInterfaces() {
         Map<String, Integer> indexes = new HashMap<>();
-        for (Port port : List.copyOf(ports.values())) {
-            if (port.names.isEmpty()) {
-                port.listener.close();
-                ports.remove(port.name);
+        for (WatchedInterface watched : List.copyOf(interfaces.values())) {
+            if (watched.names.isEmpty()) {
+                watched.listener.close();
+                interfaces.remove(watched.name);
                 continue;
             }
             try {
                 int index = rtnetlink
-                        .indexOf(port.name)
+                        .indexOf(watched.name)
                         .orElseThrow(() -> new ErrnoException("interface", ErrnoException.ENODEV));
-                indexes.put(port.name, index);
-                port.listen(index, Set.of());
+                indexes.put(watched.name, index);
+                watched.listen(index, Set.of());
             } catch (IOException e) {
-                port.fail(e);
+                watched.fail(e);
             }
         }
         return indexes;
@@ -127,7 +127,7 @@ final class ConflictDetector implements AutoCloseable {
     List<Integer> descriptors() {
         List<Integer> descriptors = new ArrayList<>();
         if (resumeAt.equals(Moment.FOREVER)) {
-            ports.values().forEach(port -> descriptors.addAll(port.listener.descriptors()));
+            interfaces.values().forEach(watched -> descriptors.addAll(watched.listener.descriptors()));
         }
         return descriptors;
     }
@@ -148,19 +148,19 @@ final class ConflictDetector implements AutoCloseable {
         rivals.runDue(now);
         // No verdict may overlook an answer that came in the pause.
         if (!probes.isEmpty() || !Collections.disjoint(ready, descriptors())) {
-            ports.values().forEach(port -> readClaims(now, port));
+            interfaces.values().forEach(watched -> readClaims(now, watched));
             resumeAt = kernel.now().plus(READ_PAUSE);
         }
         new LinkedHashMap<>(probes).forEach((name, probe) -> advance(now, name, probe));
     }
 
-    private void readClaims(Moment now, Port port) {
-        List<Claim> claims = port.receive();
+    private void readClaims(Moment now, WatchedInterface watched) {
+        List<Claim> claims = watched.receive();
         if (!claims.isEmpty()) {
             network.update(); // A MAC of this host may be as new as these packets.
         }
         for (Claim claim : claims) {
-            List<String> names = port.names.get(claim.address());
+            List<String> names = watched.names.get(claim.address());
             // A bond, a bridge or a switch may return our own packets.
             if (names == null || network.isOwnMac(claim.mac())) {
                 continue;
@@ -193,30 +193,30 @@ final class ConflictDetector implements AutoCloseable {
 
     private void sendProbe(AddressSpec spec) {
         try {
-            announcer.probe(new AddressKey(port(spec).index, spec.address()));
+            announcer.probe(new AddressKey(interfaceOf(spec).index, spec.address()));
         } catch (IOException e) {
             // It counts as unanswered. The first announcement logs what is wrong.
         }
     }
 
-    private Port port(AddressSpec spec) {
-        return ports.computeIfAbsent(spec.options().interfaceName(), Port::new);
+    private WatchedInterface interfaceOf(AddressSpec spec) {
+        return interfaces.computeIfAbsent(spec.options().interfaceName(), WatchedInterface::new);
     }
 
     @Override
     public void close() {
-        ports.values().forEach(port -> port.listener.close());
+        interfaces.values().forEach(watched -> watched.listener.close());
     }
 
     /** An interface, and the names of the addresses on it. */
-    private final class Port {
+    private final class WatchedInterface {
         final String name;
         final Map<InetAddress, List<String>> names = new HashMap<>();
         final ClaimListener listener = new ClaimListener(kernel);
         int index;
         boolean deaf;
 
-        Port(String name) {
+        WatchedInterface(String name) {
             this.name = name;
         }
 

@@ -38,7 +38,7 @@ final class NetworkCache implements AutoCloseable {
     /** An entry for each prefix. */
     private final Map<AddressKey, List<InterfaceAddress>> addresses = new HashMap<>();
 
-    /** FOREVER while the copy is current. */
+    /** When the copy is to be loaded again; FOREVER while it is current. */
     private Moment reloadAt = Moment.NEVER;
 
     /** Hears of changes during {@link #update}. */
@@ -163,7 +163,7 @@ final class NetworkCache implements AutoCloseable {
         }
     }
 
-    /** Returns whether that is a change. A renewed lifetime is none. */
+    /** Stores or removes an address, and returns whether the copy has changed. A renewed lifetime is none. */
     private boolean store(InterfaceAddress address, boolean added) {
         List<InterfaceAddress> entries = new ArrayList<>();
         for (InterfaceAddress entry : entries(address.key())) {

@@ -37,7 +37,7 @@ public final class Watch {
     /** The longest time between two checks of interfaces and addresses. */
     private static final Duration CHECK_PERIOD = Duration.ofMinutes(1);
 
-    /** The same, while routes come with an address. */
+    /** The longest time between two checks while an address has routes. */
     private static final Duration ROUTE_CHECK_PERIOD = Duration.ofMillis(2500);
 
     /** The time from a change to the next check. */
@@ -128,7 +128,7 @@ public final class Watch {
         if (channel.isClosed()) {
             return;
         }
-        network.update(); // After the reading, so that no line is newer than this.
+        network.update(); // The cache is updated after the reading, so it is at least as new as each line.
         lines.forEach(this::handle);
         Moment now = kernel.now();
         conflicts.runDue(now, ready);
@@ -216,7 +216,7 @@ public final class Watch {
         announcements.startAfterPause(now, address); // The takeover has its own announcements.
         notifier.start(name, address);
         publisher.add(name, address.spec());
-        arrivals.clear(List.of(address.address())); // No script does that.
+        arrivals.clear(List.of(address.address())); // The driver does this for its addresses, but scripts do not.
         checkBy(now.plus(CHECK_DELAY));
     }
 
