@@ -34,6 +34,9 @@ final class CastingVote {
     /** Longest time for which a stop waits for one step of the agreement. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
+    /** The name of a real claim ends with its generation. Tests and handoff records add a suffix. */
+    private static final String CLAIM_SUFFIX = "";
+
     private final LocalServer self;
     private final LocalFlags flags;
     private final LocalIncarnation local;
@@ -208,7 +211,7 @@ final class CastingVote {
             mayHaveClaimed = true;
             isRetrying = true;
             asksAsSenior = outcome() == Outcome.OPEN && isSenior() && now.isBefore(local.leaseUntil());
-            client.ask(now, "", self.id(), !asksAsSenior, effects);
+            client.ask(now, CLAIM_SUFFIX, self.id(), !asksAsSenior, effects);
         }
         updateHandoff(now, effects);
     }

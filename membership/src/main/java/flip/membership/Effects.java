@@ -13,6 +13,10 @@ import java.util.List;
  * first write of a start, every message waits.
  */
 final class Effects {
+    // Numbers of the write that a message waits for.
+    private static final long NO_WRITE = 0;
+    private static final long FIRST_WRITE = 1;
+
     private final StateTracker stateTracker;
     private final List<Effect> effects = new ArrayList<>();
     private final List<Effect.Send> whenDurable = new ArrayList<>();
@@ -26,12 +30,12 @@ final class Effects {
      * numbers.
      */
     void send(ServerId to, Message.Body body) {
-        effects.add(new Effect.Send(to, body, stateTracker.isReady() ? 0 : 1));
+        effects.add(new Effect.Send(to, body, stateTracker.isReady() ? NO_WRITE : FIRST_WRITE));
     }
 
     /** Sends a message after everything is durable that binds this server at the end of the call. */
     void sendWhenDurable(ServerId to, Message.Body body) {
-        whenDurable.add(new Effect.Send(to, body, 0));
+        whenDurable.add(new Effect.Send(to, body, NO_WRITE));
     }
 
     void note(Notice notice) {

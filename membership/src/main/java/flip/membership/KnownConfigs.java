@@ -193,7 +193,7 @@ final class KnownConfigs {
         }
         boolean isKept = latest.configVersion().equals(view.configVersion())
                 && latest.text().equals(durable.configurationText());
-        return isKept || !view.isFormed() ? latest.configVersion() : View.NONE.configVersion();
+        return isKept || !view.isFormed() ? latest.configVersion() : ConfigVersion.NONE;
     }
 
     /** Returns whether this server would take that version as its candidate for the known view. */

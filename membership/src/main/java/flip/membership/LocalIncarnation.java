@@ -36,7 +36,7 @@ final class LocalIncarnation {
     private final LeaseHolder leaseHolder;
     private Phase phase = Phase.RELEASING;
     private long number;
-    private long settled = -1;
+    private long settled = MemberStatus.NOT_SETTLED;
     private ReleaseProgress releaseProgress = ReleaseProgress.NONE;
     private Moment releaseSlowAt = Moment.FOREVER;
 

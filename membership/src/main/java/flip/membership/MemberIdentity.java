@@ -33,8 +33,8 @@ final class MemberIdentity {
     private long clusterId;
     private long generation;
     private long epoch;
-    private long settled = -1;
-    private ConfigVersion configVersion = new ConfigVersion(0, 0);
+    private long settled = MemberStatus.NOT_SETTLED;
+    private ConfigVersion configVersion = ConfigVersion.NONE;
     private Header.Wants wants = Header.Wants.OUT;
     private boolean leased;
     private ImmutableSet<Header.Flag> flags = ImmutableSet.of();
@@ -127,7 +127,7 @@ final class MemberIdentity {
         clusterId = header.clusterId();
         generation = header.generation();
         epoch = header.epoch();
-        settled = header.incarnation() == 0 ? -1 : header.settled();
+        settled = header.incarnation() == 0 ? MemberStatus.NOT_SETTLED : header.settled();
         configVersion = header.configVersion();
         wants = header.wants();
         leased = header.leased();

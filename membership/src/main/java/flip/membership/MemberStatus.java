@@ -12,7 +12,7 @@ import java.time.Duration;
  * Knowledge of this server about a member.
  *
  * @param incarnation incarnation in the latest message; its identity is 0 when none was heard
- * @param settled highest epoch for which that incarnation has settled; -1 when it announced none
+ * @param settled highest epoch for which that incarnation has settled; {@link #NOT_SETTLED} when it announced none
  * @param epoch epoch of the view that the member knows
  * @param leased whether the member says that it holds a lease
  * @param flags flags that the member told last
@@ -41,6 +41,9 @@ public record MemberStatus(
         OverdueGroups overdueGroups,
         boolean silentSinceLastWill,
         AgentVersion version) {
+    /** In place of a settled epoch. It is lower than every epoch. */
+    public static final long NOT_SETTLED = -1;
+
     /** Words for a member in another cluster, for the log and the status. They follow its id. */
     public static final String IN_OTHER_CLUSTER =
             "runs in another cluster, so an address or job may have two owners: stop the agents of the wrong"

@@ -222,7 +222,7 @@ final class ViewBuilder {
         for (Server server : configuration.roster().servers()) {
             // A new server gets its vote in a later generation. A removed one stays in the
             // view, so that all know when it is down or out.
-            serverStates.putIfAbsent(server.id(), new ServerState(new Incarnation(0, 0), ServerState.State.OUT, false));
+            serverStates.putIfAbsent(server.id(), new ServerState(Incarnation.NONE, ServerState.State.OUT, false));
         }
         return configuration;
     }

@@ -287,12 +287,11 @@ public final class Node {
         } else if (effect instanceof Effect.Stalled) {
             reconciler.awaitMaturity(now.plus(plan().timing().mature()));
         } else if (effect instanceof Effect.Depart) {
-            end(new NodeExit.Left(), "", world);
+            end(new NodeExit.Left(), world);
         } else if (effect instanceof Effect.StartAnew anew) {
-            NodeExit nodeExit = new NodeExit.StartAnew(anew.reason(), anew.with());
-            end(nodeExit, "starts anew: " + anew.reason(), world);
+            end(new NodeExit.StartAnew(anew.reason(), anew.with()), world);
         } else if (effect instanceof Effect.Halt halt) {
-            end(new NodeExit.Halted(halt.reason()), "halts: " + halt.reason(), world);
+            end(new NodeExit.Halted(halt.reason()), world);
         } else if (effect instanceof Effect.LinkReported link) {
             reconciler.links().received(link.from(), link.report());
         } else if (effect instanceof Effect.AskWitness ask) {
@@ -339,12 +338,14 @@ public final class Node {
     }
 
     /** Ends the node after everything is released. Nothing new is acquired meanwhile. */
-    private void end(NodeExit how, String warning, World world) {
+    private void end(NodeExit how, World world) {
         if (nodeExit.isEmpty()) {
             nodeExit = Optional.of(how);
             reconciler.end(membership.incarnation().number());
-            if (!warning.isEmpty()) {
-                world.publish(new Notice.Told(Notice.Code.CLUSTER_LEFT, "this server " + warning));
+            if (how instanceof NodeExit.StartAnew anew) {
+                world.publish(new Notice.Told(Notice.Code.CLUSTER_LEFT, "this server starts anew: " + anew.reason()));
+            } else if (how instanceof NodeExit.Halted halted) {
+                world.publish(new Notice.Told(Notice.Code.CLUSTER_LEFT, "this server halts: " + halted.reason()));
             }
         }
     }

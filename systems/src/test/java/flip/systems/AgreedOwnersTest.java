@@ -8,6 +8,7 @@ import flip.membership.Notice;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Message;
 import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.FailbackPolicy;
 import flip.systems.catalog.HealthCheck;
 import flip.systems.catalog.Order;
 import flip.systems.catalog.Program;
@@ -56,7 +57,7 @@ class AgreedOwnersTest {
 
     @Test
     void aStandbyThatHasMissedAMinorTryTakesOverAtOnce() {
-        start(false, Duration.ZERO);
+        start(false, FailbackPolicy.IMMEDIATE);
         tries(false, "c");
 
         tell("b", new Event.Checked("ip", Fitness.UNFIT, "dead"));
@@ -66,7 +67,7 @@ class AgreedOwnersTest {
 
     @Test
     void underManualFailbackASharedFaultBringsNothingBack() {
-        start(false, Supervision.MANUAL);
+        start(false, FailbackPolicy.MANUAL);
         tries(false, "b", "b", "c", "c");
 
         tries(true, "b", "c", "b", "c");
@@ -78,7 +79,7 @@ class AgreedOwnersTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "x"})
     void underManualFailbackADrainedAddressReturnsOnlyOnAnOrder(String group) {
-        start(false, Supervision.MANUAL);
+        start(false, FailbackPolicy.MANUAL);
         change(it -> it.add(order(Order.Kind.BAN, "b", "x")));
 
         change(it -> it.removeIf(order -> true));
@@ -93,7 +94,7 @@ class AgreedOwnersTest {
 
     @Test
     void underManualFailbackAMovedAddressReturnsWhenTheMoveIsRepeated() {
-        start(false, Supervision.MANUAL);
+        start(false, FailbackPolicy.MANUAL);
         change(it -> it.add(order(Order.Kind.MOVE, "c", "x")));
         change(it -> it.add(order(Order.Kind.BAN, "c", "x")));
         change(it -> it.removeIf(order -> order.kind() == Order.Kind.BAN));
@@ -109,7 +110,7 @@ class AgreedOwnersTest {
 
     @Test
     void theLogNamesTheOrderBehindEachMove() {
-        start(false, Supervision.MANUAL);
+        start(false, FailbackPolicy.MANUAL);
 
         for (Order.Kind kind : List.of(Order.Kind.DRILL, Order.Kind.MOVE)) {
             change(it -> it.add(order(kind, "c", "x")));
@@ -131,7 +132,7 @@ class AgreedOwnersTest {
 
     @Test
     void anAbortedDrainTakesItsStepBackUnderManualFailback() {
-        start(false, Supervision.MANUAL);
+        start(false, FailbackPolicy.MANUAL);
         change(it -> it.add(order(Order.Kind.DRAIN_STEP, "b", "x")));
         assertThat(all.table()).containsExactly("x c", "y c");
 
@@ -142,7 +143,7 @@ class AgreedOwnersTest {
 
     @Test
     void aDrillReturnsToTheOwnerOfAGroupThatWaitsForItsFailback() {
-        start(false, Supervision.MANUAL);
+        start(false, FailbackPolicy.MANUAL);
         change(it -> it.add(order(Order.Kind.BAN, "b", "x")));
         change(it -> it.removeIf(order -> true));
         SystemSpec spec = Given.ip(file);
@@ -160,7 +161,7 @@ class AgreedOwnersTest {
 
     @Test
     void aFailbackRightAfterARecoveryIsNotLost() {
-        start(false, Supervision.MANUAL);
+        start(false, FailbackPolicy.MANUAL);
         tries(false, "b", "b");
         tries(true, "b", "b");
 
@@ -171,7 +172,7 @@ class AgreedOwnersTest {
 
     @Test
     void aMissedMinorTryDoesNotHideAMissingRoute() {
-        start(false, Duration.ZERO);
+        start(false, FailbackPolicy.IMMEDIATE);
         tries(false, "b");
 
         tell("b", new Event.Checked("ip", Fitness.FIT, "no route", Routing.MISSING));
@@ -181,7 +182,7 @@ class AgreedOwnersTest {
 
     @Test
     void aManualFailbackForgivesAFailedScript() {
-        start(false, Supervision.MANUAL);
+        start(false, FailbackPolicy.MANUAL);
         tell("b", new Event.Failed("ip", "x", Step.SCRIPTS, "not there"));
         tell("b", new Event.Failed("ip", "x", Step.SCRIPTS, "not there"));
         assertThat(all.table()).containsExactly("x c", "y c");
@@ -194,7 +195,7 @@ class AgreedOwnersTest {
     /** Seeds 851073 with a store, and 855011. */
     @Test
     void aServerWhoseScriptFailedLongAgoTakesOverFromAnAvoidedOwner() {
-        start(false, Duration.ZERO);
+        start(false, FailbackPolicy.IMMEDIATE);
         tell("b", new Event.Failed("ip", "x", Step.SCRIPTS, "not there"));
         tell("b", new Event.Failed("ip", "x", Step.SCRIPTS, "not there"));
         all.passes(Given.ip(file).failureTimeout().multipliedBy(2));
@@ -207,7 +208,7 @@ class AgreedOwnersTest {
 
     @Test
     void theServerThatRecoversFirstKeepsItsAddress() {
-        start(true, Duration.ZERO);
+        start(true, FailbackPolicy.IMMEDIATE);
         tries(false, "b", "c", "b", "c");
         all.testNode("c").runs.clear();
 
@@ -220,7 +221,7 @@ class AgreedOwnersTest {
 
     @Test
     void aProposerWithoutTheDocumentLeavesThePlacementToAnotherVoter() {
-        start(false, Supervision.MANUAL);
+        start(false, FailbackPolicy.MANUAL);
         change(it -> it.add(order(Order.Kind.BAN, "c", "y")));
         all.testNode("a").gets = body -> !(body instanceof Message.ConfigurationOffered);
         change(it -> it.removeIf(order -> true));
@@ -233,7 +234,7 @@ class AgreedOwnersTest {
         assertThat(all.until(() -> all.table().equals(List.of("x c", "y c")))).isLessThan(Duration.ofMillis(500));
     }
 
-    private void start(boolean releases, Duration failback) {
+    private void start(boolean releases, FailbackPolicy failback) {
         file = DocumentDraft.first(Given.clusterSpec(
                 Stream.of("a", "b", "c").map(Given::server).toList(),
                 Given.stopping(Given.spec(List.of("b", "c"), "x", "y"))

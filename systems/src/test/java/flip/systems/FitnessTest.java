@@ -9,6 +9,7 @@ import flip.membership.protocol.Message;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ClusterSpecReader;
 import flip.systems.catalog.DataGroup;
+import flip.systems.catalog.FailbackPolicy;
 import flip.systems.catalog.Program;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.Supervision;
@@ -115,7 +116,7 @@ class FitnessTest {
 
     @Test
     void underReleaseNobodyHasTheDatumUntilAServerIsFit() {
-        start(Supervision.of(ImmutableList.of(), true, Duration.ZERO, Program.NONE));
+        start(Supervision.of(ImmutableList.of(), true, FailbackPolicy.IMMEDIATE, Program.NONE));
 
         become(Fitness.UNFIT, "a", "b", "c");
         become(Fitness.RISING, "b");
@@ -126,7 +127,7 @@ class FitnessTest {
 
     @Test
     void aServerThatWasCutOffWaitsTooButStepsInForUnfitOnes() {
-        start(Supervision.of(ImmutableList.of(), false, Supervision.MANUAL, Program.NONE));
+        start(Supervision.of(ImmutableList.of(), false, FailbackPolicy.MANUAL, Program.NONE));
         all.cut("a");
         all.passes(A_WHILE);
 
@@ -139,7 +140,8 @@ class FitnessTest {
 
     @Test
     void aDelayedFailbackCountsFromTheRecovery() {
-        start(Supervision.of(ImmutableList.of(), false, Duration.ofSeconds(7), Program.NONE));
+        start(Supervision.of(
+                ImmutableList.of(), false, new FailbackPolicy.Automatic(Duration.ofSeconds(7)), Program.NONE));
         become(Fitness.UNFIT, "a");
 
         become(Fitness.FIT, "a");
@@ -161,7 +163,7 @@ class FitnessTest {
     @Test
     void oneServerFencesAndAllNewOwnersWaitForIt() {
         start(
-                Supervision.of(ImmutableList.of(), false, Duration.ZERO, FENCE),
+                Supervision.of(ImmutableList.of(), false, FailbackPolicy.IMMEDIATE, FENCE),
                 Given.preferring("x", "a"),
                 Given.preferring("y", "a"));
 
@@ -176,7 +178,7 @@ class FitnessTest {
 
     @Test
     void aFailedFenceIsTriedAgainAfterTheRetryDelay() {
-        start(Supervision.of(ImmutableList.of(), false, Duration.ZERO, FENCE));
+        start(Supervision.of(ImmutableList.of(), false, FailbackPolicy.IMMEDIATE, FENCE));
         crash("a");
         NodeCluster.TestNode first = all.testNode("b");
 
@@ -189,7 +191,7 @@ class FitnessTest {
 
     @Test
     void aFenceIsAwaitedNoLongerThanItsTimeout() {
-        start(Supervision.of(ImmutableList.of(), false, Duration.ZERO, FENCE));
+        start(Supervision.of(ImmutableList.of(), false, FailbackPolicy.IMMEDIATE, FENCE));
         crash("a");
 
         all.passes(Supervision.NONE.fenceTimeout());
@@ -200,7 +202,7 @@ class FitnessTest {
     @Test
     void aReturnThatOnlyTheFencingServerHasHeardEndsTheWaitOfAll() {
         start(
-                Supervision.of(ImmutableList.of(), false, Duration.ZERO, FENCE),
+                Supervision.of(ImmutableList.of(), false, FailbackPolicy.IMMEDIATE, FENCE),
                 Given.preferring("x", "a"),
                 Given.preferring("y", "a"));
         crash("a");
@@ -217,7 +219,7 @@ class FitnessTest {
 
     @Test
     void aServerThatLeftIsNotFenced() {
-        start(Supervision.of(ImmutableList.of(), false, Duration.ZERO, FENCE));
+        start(Supervision.of(ImmutableList.of(), false, FailbackPolicy.IMMEDIATE, FENCE));
 
         tell("a", new Event.Leave());
 
@@ -227,7 +229,7 @@ class FitnessTest {
 
     @Test
     void aServerThatBeginsToFailIsPassedOver() {
-        start(Supervision.of(ImmutableList.of(), false, Duration.ZERO, Program.NONE));
+        start(Supervision.of(ImmutableList.of(), false, FailbackPolicy.IMMEDIATE, Program.NONE));
 
         become(Fitness.FALLING, "b");
         crash("a");

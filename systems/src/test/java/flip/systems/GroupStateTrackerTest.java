@@ -11,6 +11,7 @@ import flip.membership.protocol.Timing;
 import flip.membership.protocol.Witness;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DataGroup;
+import flip.systems.catalog.FailbackPolicy;
 import flip.systems.catalog.HealthCheck;
 import flip.systems.catalog.Program;
 import flip.systems.catalog.Supervision;
@@ -34,7 +35,7 @@ class GroupStateTrackerTest {
     private final List<ClusterSpec> versions = new ArrayList<>();
     private NodeCluster all = new NodeCluster(Given.documented(), this::read);
     private ImmutableList<HealthCheck> checks = ImmutableList.of();
-    private Duration failback = Duration.ZERO;
+    private FailbackPolicy failback = FailbackPolicy.IMMEDIATE;
 
     @Test
     void eachServerBeginsAsAStandbyAndAnArbiterHasNoState() {
@@ -71,7 +72,7 @@ class GroupStateTrackerTest {
 
     @Test
     void anOwnerThatIsCutOffIsUnfitAtOnceAndAStandbyWhenItIsBack() {
-        failback = Supervision.MANUAL;
+        failback = FailbackPolicy.MANUAL;
         formed(Given.group("g", "x", "y"));
 
         all.cut("a");

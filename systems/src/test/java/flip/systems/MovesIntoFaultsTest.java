@@ -6,6 +6,7 @@ import com.google.common.collect.ImmutableList;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.HealthCondition;
 import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.FailbackPolicy;
 import flip.systems.catalog.HealthCheck;
 import flip.systems.catalog.Order;
 import flip.systems.catalog.Program;
@@ -66,7 +67,10 @@ class MovesIntoFaultsTest {
                 Stream.of("a", "b", "c").map(Given::server).toList(),
                 Given.stopping(Given.spec(List.of("a", "b"), "x"))
                         .with(Supervision.of(
-                                ImmutableList.of(check), releasesWhenAllFail, Duration.ZERO, Program.NONE))));
+                                ImmutableList.of(check),
+                                releasesWhenAllFail,
+                                FailbackPolicy.IMMEDIATE,
+                                Program.NONE))));
         all = new NodeCluster(file, this::read);
         all.allStart();
         run(20_000);
@@ -345,7 +349,8 @@ class MovesIntoFaultsTest {
         ClusterSpec next = Given.clusterSpec(
                 1,
                 file.configuration().roster().servers(),
-                Given.ip(file).with(Supervision.of(ImmutableList.of(check), false, Duration.ZERO, Program.NONE)));
+                Given.ip(file)
+                        .with(Supervision.of(ImmutableList.of(check), false, FailbackPolicy.IMMEDIATE, Program.NONE)));
         documents.put(next.configuration().text(), next);
 
         all.testNode("a").proposes(next.configuration().text());

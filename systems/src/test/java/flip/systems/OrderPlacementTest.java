@@ -7,6 +7,7 @@ import com.google.common.collect.ImmutableList;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Document;
+import flip.systems.catalog.FailbackPolicy;
 import flip.systems.catalog.Order;
 import flip.systems.catalog.Order.Kind;
 import flip.systems.catalog.Program;
@@ -39,7 +40,7 @@ class OrderPlacementTest {
         return Document.read(text, part -> file);
     }
 
-    private void start(Duration failback) {
+    private void start(FailbackPolicy failback) {
         Supervision supervision = Supervision.of(ImmutableList.of(), false, failback, Program.NONE);
         file = Given.clusterSpec(
                 IDS.stream().map(Given::server).toList(),
@@ -88,7 +89,7 @@ class OrderPlacementTest {
 
     @Test
     void aDrainedServerHoldsNothingEvenAfterItsRestartAndStillVotes() {
-        start(Duration.ZERO);
+        start(FailbackPolicy.IMMEDIATE);
 
         give(Kind.DRAIN, "a", "", "");
         assertTable("x c", "y b");
@@ -103,7 +104,7 @@ class OrderPlacementTest {
 
     @Test
     void aMovedDatumFailsOverAndReturns() {
-        start(Duration.ZERO);
+        start(FailbackPolicy.IMMEDIATE);
 
         give(Kind.MOVE, "b", "ip", "x");
         assertTable("x b", "y b");
@@ -115,7 +116,7 @@ class OrderPlacementTest {
 
     @Test
     void aManualFailbackWaitsForTheOperator() {
-        start(Supervision.MANUAL);
+        start(FailbackPolicy.MANUAL);
         crash("a");
 
         restart("a");
@@ -129,7 +130,7 @@ class OrderPlacementTest {
     @ParameterizedTest
     @CsvSource({"DRAIN, ''", "BAN, ip"})
     void aManualFailbackAlsoWaitsAfterADrain(Kind kind, String system) {
-        start(Supervision.MANUAL);
+        start(FailbackPolicy.MANUAL);
         give(kind, "a", system, "");
 
         endOrders();
@@ -142,7 +143,7 @@ class OrderPlacementTest {
 
     @Test
     void aDrainBeginsNoFailbackDelay() {
-        start(Duration.ofMinutes(5));
+        start(new FailbackPolicy.Automatic(Duration.ofMinutes(5)));
         give(Kind.DRAIN, "a", "", "");
 
         endOrders();
@@ -152,7 +153,7 @@ class OrderPlacementTest {
 
     @Test
     void nothingRunsDuringAPause() {
-        start(Duration.ZERO);
+        start(FailbackPolicy.IMMEDIATE);
         give(Kind.PAUSE, "", "", "");
         IDS.forEach(id -> all.testNode(id).runs.clear());
 
@@ -167,7 +168,7 @@ class OrderPlacementTest {
     /** I3: the others may resume without this server. */
     @Test
     void aPausedServerThatLosesItsLeaseStillReleases() {
-        start(Duration.ZERO);
+        start(FailbackPolicy.IMMEDIATE);
         give(Kind.PAUSE, "", "", "");
 
         all.cut("a");
@@ -180,7 +181,7 @@ class OrderPlacementTest {
 
     @Test
     void anOrderThatCannotBeKeptIsRefused() {
-        start(Duration.ZERO);
+        start(FailbackPolicy.IMMEDIATE);
         give(Kind.DRAIN, "a", "", "");
         give(Kind.BAN, "b", "ip", "");
 
@@ -195,7 +196,7 @@ class OrderPlacementTest {
 
     @Test
     void aPauseRefusesWhatWouldLeaveDataOnNoServer() {
-        start(Duration.ZERO);
+        start(FailbackPolicy.IMMEDIATE);
         give(Kind.PAUSE, "", "", "");
         List<String> fewer = List.of("b", "c");
         ClusterSpec withoutA =
@@ -208,7 +209,7 @@ class OrderPlacementTest {
 
     @Test
     void anOrderFollowsItsGroupToAnotherName() {
-        start(Duration.ZERO);
+        start(FailbackPolicy.IMMEDIATE);
         give(Kind.BAN, "a", "ip", "x");
         file = Given.clusterSpec(
                 1,
@@ -231,7 +232,7 @@ class OrderPlacementTest {
 
     @Test
     void aHandoverAndAFailoverAreNoOutage() {
-        start(Duration.ZERO);
+        start(FailbackPolicy.IMMEDIATE);
         all.testNode("a").dies();
         untilWithoutOutage(() -> all.table().contains("x c"));
 
@@ -249,7 +250,7 @@ class OrderPlacementTest {
 
     @Test
     void inAPauseOnlyTheDataOfALostServerHaveAnOutage() {
-        start(Duration.ZERO);
+        start(FailbackPolicy.IMMEDIATE);
         give(Kind.PAUSE, "", "", "");
         give(Kind.MOVE, "c", "ip", "y");
 
@@ -264,7 +265,7 @@ class OrderPlacementTest {
 
     @Test
     void allServersSeeTheOutageOfAGroupWhoseDownFails() {
-        start(Duration.ZERO);
+        start(FailbackPolicy.IMMEDIATE);
         all.testNode("a").runOutcomes.put("down x", new RunOutcome.Failed(Duration.ZERO, "busy"));
 
         give(Kind.MOVE, "b", "ip", "x");
@@ -275,7 +276,7 @@ class OrderPlacementTest {
 
     @Test
     void aMoveToAServerThatCannotActIsAnOutage() {
-        start(Duration.ZERO);
+        start(FailbackPolicy.IMMEDIATE);
         all.testNode("b").diskStalled = true;
 
         give(Kind.MOVE, "b", "ip", "x");
@@ -287,7 +288,7 @@ class OrderPlacementTest {
 
     @Test
     void aFailoverThatCannotBeAgreedIsAnOutage() {
-        start(Duration.ZERO);
+        start(FailbackPolicy.IMMEDIATE);
         all.testNode("b").diskStalled = true;
 
         crash("a");
@@ -297,7 +298,7 @@ class OrderPlacementTest {
 
     @Test
     void aGroupCountsAsHeldOnlyWhereItHasArrived() {
-        start(Duration.ZERO);
+        start(FailbackPolicy.IMMEDIATE);
         all.testNode("a").runOutcomes.put("down x", new RunOutcome.Failed(Duration.ZERO, "busy"));
         assertThat(seenByC("x").holders()).containsExactly(new ServerId("a"));
 
@@ -321,7 +322,7 @@ class OrderPlacementTest {
 
     @Test
     void aRestartedServerKnowsOnlyItsOwnTimeExactly() {
-        start(Duration.ZERO);
+        start(FailbackPolicy.IMMEDIATE);
         crash("a");
 
         all.testNode("a").starts(inForce, this::read);

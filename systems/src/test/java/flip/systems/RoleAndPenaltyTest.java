@@ -6,6 +6,7 @@ import com.google.common.collect.ImmutableList;
 import flip.membership.Notice;
 import flip.membership.protocol.Fitness;
 import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.FailbackPolicy;
 import flip.systems.catalog.HealthCheck;
 import flip.systems.catalog.Order;
 import flip.systems.catalog.Program;
@@ -38,14 +39,14 @@ class RoleAndPenaltyTest {
     private ClusterSpec file = Given.documented();
     private NodeCluster all = new NodeCluster(file, this::read);
     private boolean releases;
-    private Duration failback = Duration.ZERO;
+    private FailbackPolicy failback = FailbackPolicy.IMMEDIATE;
     private Duration mature = Duration.ZERO;
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void theDatumFollowsEachPrimaryAtOnceAndStandbysAreFit(boolean releasesWhenAllFail) {
         releases = releasesWhenAllFail;
-        failback = Supervision.MANUAL;
+        failback = FailbackPolicy.MANUAL;
         start(ROLE);
 
         for (String server : List.of("b", "a", "b", "a", "b", "a")) {
@@ -225,7 +226,7 @@ class RoleAndPenaltyTest {
 
     @Test
     void theDelayOfTheFailbackKeepsNothingOnAFailure() {
-        failback = Duration.ofMinutes(5);
+        failback = new FailbackPolicy.Automatic(Duration.ofMinutes(5));
         startWithPenalties();
         fail("b", LIGHT);
         all.passes(A_WHILE.multipliedBy(2));

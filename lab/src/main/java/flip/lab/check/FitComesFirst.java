@@ -11,7 +11,6 @@ import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.DatumName;
-import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.Candidates;
 import flip.systems.placement.Move;
@@ -143,7 +142,7 @@ final class FitComesFirst implements Invariant {
             List<ServerId> order = Placement.candidates(spec, group);
             HealthCondition health = health(home);
             boolean isAutomatic =
-                    health.worst().isOk() && !spec.supervision().failback().equals(Supervision.MANUAL);
+                    health.worst().isOk() && !spec.supervision().failback().isManual();
             boolean isDue = isFirstStart(home)
                     || (health.ready() && (isAutomatic || before.isExcluded(home, spec.name(), group.name())));
             return order.indexOf(home) < order.indexOf(owner)

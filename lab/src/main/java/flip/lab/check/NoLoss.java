@@ -67,7 +67,7 @@ public final class NoLoss {
             return Optional.of("a placement is still due");
         }
         for (Order order : truth.document(view.configVersion()).revision().orders()) {
-            if (order.note().untilMillis() != 0) {
+            if (order.note().expires()) {
                 return Optional.of("not expired: " + order);
             }
         }

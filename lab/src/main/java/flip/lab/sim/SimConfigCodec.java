@@ -17,6 +17,7 @@ import flip.systems.catalog.ClusterSpecReader;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.Datum;
 import flip.systems.catalog.Document;
+import flip.systems.catalog.FailbackPolicy;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Revision;
 import flip.systems.catalog.Supervision;
@@ -37,6 +38,9 @@ import java.util.random.RandomGenerator;
  * in a fixed order, separated by blanks, and the items of a list by commas. The groups of a system follow that system.
  */
 final class SimConfigCodec implements ClusterSpecReader {
+    /** Word for a manual failback. Another word would change the digests, and so the runs of the stored seeds. */
+    private static final String MANUAL = "-1000";
+
     private static final Splitter WORDS = Splitter.on(' ');
     private static final Splitter COMMAS = Splitter.on(',').omitEmptyStrings();
     private static final String SCRIPTED = "scripts";
@@ -90,7 +94,9 @@ final class SimConfigCodec implements ClusterSpecReader {
                         text,
                         "health",
                         it.supervision().releasesWhenAllFail(),
-                        it.supervision().failback().toMillis());
+                        it.supervision().failback() instanceof FailbackPolicy.Automatic automatic
+                                ? automatic.delay().toMillis()
+                                : MANUAL);
             }
             it.supervision().health().stream()
                     .filter(check -> check.role() || check.penalty() > 0)
@@ -159,7 +165,7 @@ final class SimConfigCodec implements ClusterSpecReader {
                     systems.computeIfPresent(
                             system,
                             (name, it) ->
-                                    it.with(SimConfigs.health(Boolean.parseBoolean(words.get(1)), millis(words, 2))));
+                                    it.with(SimConfigs.health(Boolean.parseBoolean(words.get(1)), failback(words, 2))));
                 case "check" ->
                     systems.computeIfPresent(
                             system,
@@ -241,6 +247,10 @@ final class SimConfigCodec implements ClusterSpecReader {
                 millis(words, 8),
                 (int) number(words, 9),
                 Supervision.NONE);
+    }
+
+    private static FailbackPolicy failback(List<String> words, int at) {
+        return words.get(at).equals(MANUAL) ? FailbackPolicy.MANUAL : new FailbackPolicy.Automatic(millis(words, at));
     }
 
     private static DataGroup group(List<String> words) {

@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableList;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.DataGroup;
+import flip.systems.catalog.FailbackPolicy;
 import flip.systems.catalog.HealthCheck;
 import flip.systems.catalog.Program;
 import flip.systems.catalog.ResourceAgent;
@@ -67,7 +68,10 @@ final class SimConfigs {
 
     /** Gives each system two health checks, and draws its failback and what happens when all fail. */
     static SimConfig withHealth(SimConfig it, RandomGenerator random) {
-        List<Duration> failbacks = List.of(Duration.ZERO, it.timing().longestBinding(), Supervision.MANUAL);
+        List<FailbackPolicy> failbacks = List.of(
+                FailbackPolicy.IMMEDIATE,
+                new FailbackPolicy.Automatic(it.timing().longestBinding()),
+                FailbackPolicy.MANUAL);
         ImmutableList.Builder<SystemSpec> systems = ImmutableList.builder();
         for (SystemSpec spec : it.systems()) {
             int failback = spec.kind() == SystemSpec.Kind.REPLICATE ? 0 : random.nextInt(3);
@@ -77,7 +81,7 @@ final class SimConfigs {
                 it.version(), it.quorum(), it.timing(), it.servers(), systems.build(), it.witness(), it.maxTtl());
     }
 
-    static Supervision health(boolean releases, Duration failback) {
+    static Supervision health(boolean releases, FailbackPolicy failback) {
         return Supervision.of(
                 ImmutableList.of(check("nginx", 2, Fitness.UNFIT), check("cache", 1, Fitness.AVOIDED)),
                 releases,

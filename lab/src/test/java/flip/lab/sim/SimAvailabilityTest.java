@@ -11,6 +11,7 @@ import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
 import flip.mutant.Mutant;
 import flip.systems.catalog.DataGroup;
+import flip.systems.catalog.FailbackPolicy;
 import flip.systems.catalog.HealthCheck;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
@@ -121,7 +122,7 @@ public class SimAvailabilityTest {
 
     /** One check, whose failure gives that fitness. */
     private static SimConfig withCheck(Fitness failure) {
-        Supervision both = SimConfigs.health(false, Duration.ZERO);
+        Supervision both = SimConfigs.health(false, FailbackPolicy.IMMEDIATE);
         return changed(
                 WITH_ARBITER,
                 spec -> spec.with(both.withHealth(both.health().stream()

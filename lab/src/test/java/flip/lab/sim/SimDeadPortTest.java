@@ -6,12 +6,12 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedSet;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.ServerId;
+import flip.systems.catalog.FailbackPolicy;
 import flip.systems.catalog.Order;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.event.Event;
 import flip.systems.health.LinkProbe;
 import flip.systems.placement.DocumentDraft;
-import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
@@ -107,7 +107,7 @@ class SimDeadPortTest {
 
     @Test
     void aDeadPortLosesTheAddressButNotToNobody() {
-        SystemSpec releasing = CONFIG.systems().get(0).with(SimConfigs.health(true, Duration.ZERO));
+        SystemSpec releasing = CONFIG.systems().get(0).with(SimConfigs.health(true, FailbackPolicy.IMMEDIATE));
         stage = SimFixture.with(CONFIG.with(ImmutableList.of(releasing)));
         stage.until(() -> holds("a"));
         attach("abc");

@@ -7,6 +7,8 @@ package flip.membership.protocol;
  * @param digest digest of the text
  */
 public record ConfigVersion(long version, long digest) {
+    /** Names no configuration. */
+    public static final ConfigVersion NONE = new ConfigVersion(0, 0);
 
     // Written out, because each message needs them, and those of a record are slow.
     @Override

@@ -7,30 +7,24 @@ import com.google.common.base.Ascii;
  * first.
  */
 public enum Fitness {
-    FIT(0),
+    FIT,
 
     /** A minor check fails. */
-    AVOIDED(1),
+    AVOIDED,
     /** A check has begun to fail. The server keeps its data, but no unfit server hands data over to it. */
-    FALLING(-1),
+    FALLING,
     /** The server was unfit, and its checks have begun to pass. */
-    RISING(-1),
-    UNFIT(2);
-
-    private final int rank;
-
-    Fitness(int rank) {
-        this.rank = rank;
-    }
+    RISING,
+    UNFIT;
 
     /** Returns whether the checks have come to a result. */
     public boolean isDecided() {
-        return rank >= 0;
+        return this != FALLING && this != RISING;
     }
 
     /** Returns whether both are decided, and this one is better. */
     public boolean isBetterThan(Fitness other) {
-        return isDecided() && rank < other.rank;
+        return isDecided() && other.isDecided() && compareTo(other) < 0;
     }
 
     /** Name for people. */

@@ -78,4 +78,26 @@ public record Header(
         UP,
         OUT
     }
+
+    /** Makes a header that names only its sender. It is for messages that the agent handles without the node. */
+    public static Header ofSender(ServerId sender) {
+        return new Header(
+                sender,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                ConfigVersion.NONE,
+                Wants.OUT,
+                false,
+                ImmutableSet.of(),
+                Duration.ZERO,
+                ReleaseProgress.NONE,
+                OverdueGroups.NONE,
+                AgentVersion.UNKNOWN);
+    }
 }

@@ -7,6 +7,9 @@ package flip.membership.protocol;
  * @param number number of the run, which only grows; 0 before the first
  */
 public record Incarnation(long identity, long number) {
+    /** Incarnation of a server that has no identity yet, or was never heard. */
+    public static final Incarnation NONE = new Incarnation(0, 0);
+
     /** Returns whether this is a later incarnation of the same identity. */
     public boolean isAfter(Incarnation other) {
         return identity == other.identity && number > other.number;

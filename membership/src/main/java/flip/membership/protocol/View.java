@@ -53,8 +53,8 @@ public record View(
     public static final int MAX_EXCLUSIONS = 256;
 
     /** View of a server that knows no cluster yet. */
-    public static final View NONE = new View(
-            0, 0, 0, new ConfigVersion(0, 0), Duration.ZERO, 0, ImmutableSortedMap.of(), ImmutableSortedSet.of());
+    public static final View NONE =
+            new View(0, 0, 0, ConfigVersion.NONE, Duration.ZERO, 0, ImmutableSortedMap.of(), ImmutableSortedSet.of());
 
     /** Makes a view of a cluster that was never recovered, without conditions. */
     public View(

@@ -68,6 +68,11 @@ public record Order(Kind kind, String server, String system, String group, Metad
             this(author, atMillis, untilMillis, reason, initiator, "");
         }
 
+        /** Returns whether the order ends by itself, at {@link #untilMillis}. */
+        public boolean expires() {
+            return untilMillis != 0;
+        }
+
         /** Returns the metadata of a {@link Kind#REBOOT} that is given in that boot. */
         public Metadata inBoot(String id) {
             return new Metadata(author, atMillis, 0, reason, Optional.empty(), id);

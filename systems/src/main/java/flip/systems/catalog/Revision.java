@@ -2,6 +2,7 @@ package flip.systems.catalog;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Sets;
 import flip.membership.protocol.ServerId;
 import java.util.Optional;
 
@@ -26,6 +27,15 @@ public record Revision(
     /** Revision of a file that nobody has changed. */
     public static final Revision FIRST =
             new Revision("", "", ImmutableList.of(), ImmutableList.of(), "", FormerPermits.NONE);
+
+    /** Failbacks that an operator has ordered for one system: of all its groups, or of single ones. */
+    public record Failbacks(boolean isWholeSystem, ImmutableSet<String> groups) {
+        public static final Failbacks NONE = new Failbacks(false, ImmutableSet.of());
+
+        public boolean covers(String group) {
+            return isWholeSystem || groups.contains(group);
+        }
+    }
 
     public Revision {
         if (!Order.isLine(author)
@@ -57,16 +67,18 @@ public record Revision(
 
     /** Returns whether an operator has ordered a failback of the whole system since that revision. */
     public boolean hasFailbackSince(Revision before, String system) {
-        return failbacksSince(before, system).contains("");
+        return failbacksSince(before, system).isWholeSystem();
     }
 
-    /** Returns the groups of a system whose failback was ordered since that revision. The empty name stands for all. */
-    public ImmutableSet<String> failbacksSince(Revision before, String system) {
-        return orders.stream()
+    /** Returns the failbacks of a system that were ordered since that revision. */
+    public Failbacks failbacksSince(Revision before, String system) {
+        ImmutableSet<String> groups = orders.stream()
                 .filter(it -> it.kind() == Order.Kind.FAILBACK && !before.orders.contains(it))
                 .filter(it -> it.system().isEmpty() || it.system().equals(system))
                 .map(Order::group)
                 .collect(ImmutableSet.toImmutableSet());
+        // An order without a group is for the whole system.
+        return new Failbacks(groups.contains(""), ImmutableSet.copyOf(Sets.filter(groups, it -> !it.isEmpty())));
     }
 
     /** The last change, for people. */

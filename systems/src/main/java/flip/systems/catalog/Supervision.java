@@ -10,7 +10,7 @@ import java.util.stream.Stream;
  * Checks, job and hooks of a system (docs/guides/health.md and jobs.md).
  *
  * @param releasesWhenAllFail whether an unfit server holds nothing even if no other one is fit
- * @param failback time for which a server must be back before data return to it; zero for at once, or {@link #MANUAL}
+ * @param failback when data return to a server that is back
  * @param check tells whether a held datum is really there
  * @param run job that runs for each held datum
  * @param restart when a job that ended is started again: always, on-failure or never
@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 public record Supervision(
         ImmutableList<HealthCheck> health,
         boolean releasesWhenAllFail,
-        Duration failback,
+        FailbackPolicy failback,
         Program check,
         Duration checkInterval,
         Program run,
@@ -39,15 +39,13 @@ public record Supervision(
         Optional<Duration> scriptTimeout,
         Optional<RunAs> user,
         boolean pingCheck) {
-    /** Failback that waits for an operator. */
-    public static final Duration MANUAL = Duration.ofSeconds(-1);
 
     /** The defaults. */
-    public static final Supervision NONE = of(ImmutableList.of(), false, Duration.ZERO, Program.NONE);
+    public static final Supervision NONE = of(ImmutableList.of(), false, FailbackPolicy.IMMEDIATE, Program.NONE);
 
     /** Makes a supervision with only what decides where data are. */
     public static Supervision of(
-            ImmutableList<HealthCheck> health, boolean releasesWhenAllFail, Duration failback, Program fence) {
+            ImmutableList<HealthCheck> health, boolean releasesWhenAllFail, FailbackPolicy failback, Program fence) {
         return new Supervision(
                 health,
                 releasesWhenAllFail,
@@ -71,7 +69,7 @@ public record Supervision(
         return new Supervision(
                 health,
                 true,
-                Duration.ZERO,
+                FailbackPolicy.IMMEDIATE,
                 check,
                 checkInterval,
                 run,

@@ -71,7 +71,7 @@ public final class OrderTimers {
         Map<Order, Duration> left = new LinkedHashMap<>();
         for (Order order : inForce) {
             Order.Metadata note = order.note();
-            if (note.untilMillis() != 0) {
+            if (note.expires()) {
                 long knownNanos = nowNanos - knownSinceNanos.computeIfAbsent(order, it -> nowNanos);
                 Duration length = Duration.ofMillis(note.untilMillis() - note.atMillis());
                 left.put(

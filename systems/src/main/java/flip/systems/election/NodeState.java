@@ -33,7 +33,7 @@ public record NodeState(
     /** State while no node runs. */
     public static final NodeState NONE = new NodeState(
             View.NONE,
-            new Incarnation(0, 0),
+            Incarnation.NONE,
             false,
             false,
             true,

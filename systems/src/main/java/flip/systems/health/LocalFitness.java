@@ -7,7 +7,7 @@ import flip.membership.protocol.HealthCondition.Flag;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServiceRole;
-import flip.systems.catalog.Supervision;
+import flip.systems.catalog.FailbackPolicy;
 import flip.systems.catalog.SystemSpec;
 import java.time.Duration;
 import java.util.Optional;
@@ -164,9 +164,9 @@ public final class LocalFitness {
         if (pauseEndsAt.isAfter(now)) {
             return Optional.of("it failed again, and is held back for up to " + pause.toSeconds() + " s");
         }
-        if (delayEndsAt(spec).isAfter(now)) {
-            return Optional.of(
-                    "it must be up and fit for " + spec.supervision().failback().toSeconds() + " s");
+        if (spec.supervision().failback() instanceof FailbackPolicy.Automatic automatic
+                && delayEndsAt(spec).isAfter(now)) {
+            return Optional.of("it must be up and fit for " + automatic.delay().toSeconds() + " s");
         }
         if (isProving && !health.isProven() && spec.kind() != SystemSpec.Kind.REPLICATE) {
             return Optional.of("its checks have not passed `rise` tries yet");
@@ -177,11 +177,11 @@ public final class LocalFitness {
     }
 
     private Moment delayEndsAt(SystemSpec spec) {
-        Duration delay = spec.supervision().failback();
-        if (delay.isZero() || delay.equals(Supervision.MANUAL)) {
+        if (!(spec.supervision().failback() instanceof FailbackPolicy.Automatic automatic)
+                || automatic.delay().isZero()) {
             return Moment.NEVER;
         }
-        return backSince.equals(Moment.FOREVER) ? backSince : backSince.plus(delay);
+        return backSince.equals(Moment.FOREVER) ? backSince : backSince.plus(automatic.delay());
     }
 
     private static HealthCondition condition(Links.Verdict link, SystemSpec spec) {

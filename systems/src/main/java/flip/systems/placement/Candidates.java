@@ -15,7 +15,6 @@ import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Order;
-import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.health.Routing;
 import java.util.Collection;
@@ -63,7 +62,8 @@ public final class Candidates {
                 .filter(it -> it.system().equals(spec.name()))
                 .map(Exclusion::group)
                 .collect(ImmutableSet.toImmutableSet());
-        usuallyAble = withoutExcluded(allowed, "");
+        usuallyAble =
+                withoutExcluded(allowed, it -> view.conditionsOf(it).failed().contains(spec.name()));
     }
 
     Candidates(SystemSpec spec, View view) {
@@ -113,7 +113,9 @@ public final class Candidates {
     ImmutableSet<ServerId> able(DataGroup group) {
         return group.orders().isEmpty() && !excludedGroups.contains(group.name())
                 ? usuallyAble
-                : withoutExcluded(only(allowed, it -> !isBlocked(it, group) || isLastResort(it, group)), group.name());
+                : withoutExcluded(
+                        only(allowed, it -> !isBlocked(it, group) || isLastResort(it, group)),
+                        it -> view.isExcluded(it, spec.name(), group.name()));
     }
 
     /** A drain for a reboot keeps no group off the last server that works. */
@@ -175,8 +177,9 @@ public final class Candidates {
                 : group.blockingOrder(server).isPresent();
     }
 
-    private ImmutableSet<ServerId> withoutExcluded(ImmutableSet<ServerId> servers, String group) {
-        ImmutableSet<ServerId> left = only(servers, it -> !view.isExcluded(it, spec.name(), group));
+    private static ImmutableSet<ServerId> withoutExcluded(
+            ImmutableSet<ServerId> servers, Predicate<ServerId> isExcluded) {
+        ImmutableSet<ServerId> left = only(servers, isExcluded.negate());
         return left.isEmpty() ? servers : left;
     }
 
@@ -223,7 +226,7 @@ public final class Candidates {
         int at = order.indexOf(owners.get(0));
         if (order.size() < 2
                 || at < 0
-                || (at > 0 && !spec.supervision().failback().equals(Supervision.MANUAL))) {
+                || (at > 0 && !spec.supervision().failback().isManual())) {
             return ImmutableList.of();
         }
         ImmutableList<ServerId> standIn = ImmutableList.of(order.get((at + 1) % order.size()));

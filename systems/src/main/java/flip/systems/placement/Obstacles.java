@@ -10,7 +10,6 @@ import flip.membership.protocol.ServerState;
 import flip.membership.protocol.ServiceRole;
 import flip.membership.protocol.View;
 import flip.systems.catalog.DataGroup;
-import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import java.util.Collections;
 import java.util.List;
@@ -70,7 +69,7 @@ public final class Obstacles {
         if (health.fitness() != Fitness.FIT || health.role() == ServiceRole.STANDBY) {
             return health;
         }
-        if (remedy.isPresent() && spec.supervision().failback().equals(Supervision.MANUAL)) {
+        if (remedy.isPresent() && spec.supervision().failback().isManual()) {
             return health.withReady(false).withReason((health.ready() ? "" : health.reason() + "; ") + remedy.get());
         }
         if (!health.ready()) {

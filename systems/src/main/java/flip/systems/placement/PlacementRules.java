@@ -13,7 +13,6 @@ import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.Order;
 import flip.systems.catalog.Revision;
-import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -43,8 +42,8 @@ public final class PlacementRules {
     private final Revision revision;
     private final boolean isRevised;
 
-    /** Groups whose failback this view orders. The empty name stands for all. */
-    private final ImmutableSet<String> failbacks;
+    /** Failbacks that this view orders. */
+    private final Revision.Failbacks failbacks;
 
     private final Candidates candidates;
 
@@ -56,13 +55,13 @@ public final class PlacementRules {
         isRevised = !former.configuration()
                 .configVersion()
                 .equals(document.configuration().configVersion());
-        failbacks = isRevised ? revision.failbacksSince(former.revision(), spec.name()) : ImmutableSet.of();
+        failbacks = isRevised ? revision.failbacksSince(former.revision(), spec.name()) : Revision.Failbacks.NONE;
         candidates = new Candidates(spec, view, this::withoutEndedWaits);
     }
 
     /** A failback counts only in this view, so it cannot wait for the servers' next reports. */
     private HealthCondition withoutEndedWaits(ServerId server, HealthCondition health) {
-        if (failbacks.contains("")) {
+        if (failbacks.isWholeSystem()) {
             return health.withGrades(health.now(), health.has(Flag.RECOVERED) ? health.now() : health.next())
                     .withReady(true);
         }
@@ -176,7 +175,7 @@ public final class PlacementRules {
     private boolean isAutomatic(ServerId home) {
         return !spec.followsRole()
                 && (isFirstStart(home)
-                        || (!spec.supervision().failback().equals(Supervision.MANUAL)
+                        || (!spec.supervision().failback().isManual()
                                 && candidates.health(home).worst().isOk()));
     }
 
@@ -190,8 +189,7 @@ public final class PlacementRules {
 
     /** Returns whether this view brings a failback, the start or end of a move, or another home. */
     private boolean isOrdered(ServerId server, DataGroup group, DataGroup former) {
-        return failbacks.contains("")
-                || failbacks.contains(group.name())
+        return failbacks.covers(group.name())
                 || !group.movedTo().equals(former.movedTo())
                 || !group.move().map(Order::note).equals(former.move().map(Order::note))
                 || (!spec.followsRole()
@@ -204,7 +202,7 @@ public final class PlacementRules {
     private Optional<ServerId> endedDrill(DataGroup group, DataGroup former) {
         return former.move()
                 .filter(it -> it.kind() == Order.Kind.DRILL && !group.orders().contains(it))
-                .filter(it -> spec.supervision().failback().equals(Supervision.MANUAL) && failbacks.isEmpty())
+                .filter(it -> spec.supervision().failback().isManual() && failbacks.equals(Revision.Failbacks.NONE))
                 .filter(it -> former.orders().containsAll(group.orders()))
                 .map(it -> new ServerId(it.server()));
     }

@@ -13,6 +13,7 @@ import flip.membership.protocol.HealthCondition.Flag;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.catalog.Order;
+import flip.systems.catalog.Revision;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.health.HoldDown;
 import flip.systems.placement.Candidates;
@@ -24,7 +25,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -177,9 +177,9 @@ final class AssignmentChanges {
         Optional<Order> move = placed.group().move();
         Optional<Order> former = Optional.ofNullable(before.groups().get(placed.name()))
                 .flatMap(it -> it.group().move());
-        Set<String> failbacks =
+        Revision.Failbacks failbacks =
                 after.revision().failbacksSince(before.revision(), placed.spec().name());
-        if (failbacks.contains("") || failbacks.contains(placed.group().name())) {
+        if (failbacks.covers(placed.group().name())) {
             return "an operator ordered the failback";
         }
         if (move.equals(former)) {

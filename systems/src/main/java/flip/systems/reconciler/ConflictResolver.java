@@ -36,15 +36,28 @@ public final class ConflictResolver {
     private Moment sweepAt = Moment.NEVER;
     private int toldSinceSweep;
 
+    /** What this server does about a conflict. */
+    private enum Outcome {
+        RELEASED("there is no lease here, so it is released"),
+        IGNORED("nothing is done about it"),
+        DEFENDED("it is announced again");
+
+        private final String words;
+
+        Outcome(String words) {
+            this.words = words;
+        }
+    }
+
     /**
      * Last notice about a datum.
      *
-     * @param what consequence that it told
+     * @param outcome outcome that the notice reported
      * @param rival other host, if the datum stays here all the same
      * @param at moment of the notice
      * @param repeats number of equal conflicts since, which were not reported
      */
-    private record LastNotice(String what, Optional<String> rival, Moment at, long repeats) {}
+    private record LastNotice(Outcome outcome, Optional<String> rival, Moment at, long repeats) {}
 
     ConflictResolver(List<Action> actions) {
         this.actions = actions;
@@ -74,13 +87,13 @@ public final class ConflictResolver {
         count++;
         // R15: a rival takes nothing from a server with a lease.
         if (conflict == SystemSpec.Conflict.YIELD && !leased) {
-            report(now, name, rival, false, "there is no lease here, so it is released");
+            report(now, name, rival, Outcome.RELEASED);
             return true;
         }
         if (conflict == SystemSpec.Conflict.REPORT) {
-            report(now, name, rival, true, "nothing is done about it");
+            report(now, name, rival, Outcome.IGNORED);
         } else {
-            report(now, name, rival, true, "it is announced again");
+            report(now, name, rival, Outcome.DEFENDED);
             actions.add(new Action.Defend(name));
         }
         return false;
@@ -90,7 +103,8 @@ public final class ConflictResolver {
      * Reports a conflict, with a pause between equal ones. A rival may go on without end, and under a new name each
      * time.
      */
-    private void report(Moment now, DatumName name, String rival, boolean stays, String consequence) {
+    private void report(Moment now, DatumName name, String rival, Outcome outcome) {
+        boolean stays = outcome != Outcome.RELEASED;
         // A stranger can claim thousands of addresses a second, so not every claim looks at all
         // notices.
         if (sweepAt.isBefore(now)) {
@@ -102,14 +116,14 @@ public final class ConflictResolver {
         }
         Optional<LastNotice> same = Optional.ofNullable(lastNotices.get(name))
                 .filter(last -> !last.at().plus(NOTICE_RETENTION).isBefore(now))
-                .filter(last -> last.what().equals(consequence));
+                .filter(last -> last.outcome() == outcome);
         if (same.filter(last -> now.isBefore(last.at().plus(REPORT_PERIOD))).isPresent()) {
             LastNotice last = same.get();
-            lastNotices.put(name, new LastNotice(consequence, last.rival(), last.at(), last.repeats() + 1));
+            lastNotices.put(name, new LastNotice(outcome, last.rival(), last.at(), last.repeats() + 1));
             return;
         }
         Optional<String> lasting = Optional.of(rival).filter(it -> stays);
-        lastNotices.put(name, new LastNotice(consequence, lasting, now, 0));
+        lastNotices.put(name, new LastNotice(outcome, lasting, now, 0));
         if (stays && ++toldSinceSweep > MAX_NOTICES) {
             return; // The status still names the rival.
         }
@@ -119,8 +133,7 @@ public final class ConflictResolver {
                         name
                                 + " is claimed by another host, "
                                 + rival
-                                + ": "
-                                + consequence
+                                + ": " + outcome.words
                                 + (repeats == 0 ? "" : " (and " + repeats + " more times since the last notice)"))
                 .with("system", name.system())
                 .with("datum", name.datum())));

@@ -21,6 +21,9 @@ import java.util.List;
 public final class Holding {
     static final Comparator<Holding> ORDER = Comparator.comparing(Holding::name).thenComparingInt(Holding::position);
 
+    /** Group of a datum that was only found on this host. No system has an empty name. */
+    private static final DataGroupName NO_GROUP = new DataGroupName("", "");
+
     /** Meaning of the end of a run. */
     enum RunResult {
         /** The datum is held. */
@@ -43,8 +46,8 @@ public final class Holding {
     /** Index in the steps of its system. */
     private final int position;
 
-    /** Group for which it is held. A datum that was only found here belongs to none. */
-    private DataGroupName group = new DataGroupName("", "");
+    /** Group for which the datum is held. */
+    private DataGroupName group = NO_GROUP;
 
     private HoldingState state;
     private boolean running;

@@ -164,7 +164,7 @@ public final class Holdings {
     void planned(Plan plan) {
         followRenamedGroups(plan);
         Set<String> kept = new TreeSet<>();
-        if (!isRoomFor("")) {
+        if (configurationTexts.elementSet().size() >= MAX_FORMER_CONFIGS) {
             all().stream()
                     .flatMap(holding -> holding.variants().stream())
                     .filter(held -> plan.configured(held.name())

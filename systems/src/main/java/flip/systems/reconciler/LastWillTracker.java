@@ -8,6 +8,7 @@ import flip.systems.catalog.ResourceAgent;
 import flip.systems.event.LastWillMessages;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongPredicate;
@@ -40,7 +41,9 @@ public final class LastWillTracker {
     private boolean uncertain;
 
     private Moment renewAt = Moment.NEVER;
-    private long epoch = -1;
+
+    /** Epoch of the installed view at the last renewal. */
+    private OptionalLong epoch = OptionalLong.empty();
 
     /** Lowest sequence number in the last will. The replay windows of the others must still accept it. */
     private long sequenceNumber = Long.MAX_VALUE;
@@ -122,7 +125,7 @@ public final class LastWillTracker {
             if (uncertain || !one.equals(holder)) {
                 return Step.TAKE_BACK;
             }
-            return renewAt.isAfter(now) && epoch == present && !isOld.test(sequenceNumber)
+            return renewAt.isAfter(now) && epoch.equals(OptionalLong.of(present)) && !isOld.test(sequenceNumber)
                     ? Step.NOTHING
                     : Step.HAND_OVER;
         }
@@ -159,9 +162,9 @@ public final class LastWillTracker {
         if (holder.isPresent()) {
             // A new view may come before the first word of a restarted server, which a will must
             // echo.
-            boolean calm = epoch == present && !messages.isEmpty();
+            boolean calm = epoch.equals(OptionalLong.of(present)) && !messages.isEmpty();
             renewAt = now.plus(lease.multipliedBy(calm ? PERIOD_LEASES : 1));
-            epoch = present;
+            epoch = OptionalLong.of(present);
         }
         sequenceNumber = messages.values().stream()
                 .mapToLong(message -> message.header().sequenceNumber())

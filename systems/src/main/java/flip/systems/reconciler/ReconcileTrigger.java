@@ -29,7 +29,7 @@ final class ReconcileTrigger {
     private Moment shortLease = Moment.FOREVER;
 
     // Membership at the last reconciliation.
-    private Rights rights = new Rights(false, false, new Incarnation(0, 0), 0);
+    private Rights rights = new Rights(false, false, Incarnation.NONE, 0);
     private ImmutableList<Release> releases = ImmutableList.of();
 
     ReconcileTrigger(Moment now) {

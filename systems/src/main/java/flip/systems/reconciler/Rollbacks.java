@@ -1,7 +1,6 @@
 package flip.systems.reconciler;
 
 import com.google.common.collect.ImmutableSet;
-import com.google.common.collect.ImmutableSortedSet;
 import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.ResourceAgent;
@@ -46,7 +45,7 @@ public final class Rollbacks {
 
     private final Set<DatumName> skipped = new TreeSet<>();
 
-    private Event.Validated validation = new Event.Validated(-1, ImmutableSortedSet.of());
+    private Optional<Event.Validated> validation = Optional.empty();
 
     /** Resource agents of the former settings. Each step asks for them. */
     private ImmutableSet<ResourceAgent> resourceAgents = ImmutableSet.of();
@@ -58,8 +57,8 @@ public final class Rollbacks {
 
     /** Takes the result of a check of the host. Returns whether it is new. */
     boolean validated(Event.Validated result) {
-        boolean isNew = !result.equals(validation);
-        validation = result;
+        boolean isNew = !validation.equals(Optional.of(result));
+        validation = Optional.of(result);
         return isNew;
     }
 
@@ -118,9 +117,11 @@ public final class Rollbacks {
 
     /** Returns whether a datum may be released, to be acquired with the settings in force. */
     boolean mayUpdate(DatumName name) {
-        return validation.revision()
-                        == desiredState.plan().view().configVersion().version()
-                && !validation.unusable().contains(name.system())
+        long revision = desiredState.plan().view().configVersion().version();
+        return validation
+                        .filter(it ->
+                                it.revision() == revision && !it.unusable().contains(name.system()))
+                        .isPresent()
                 && failure(name).isEmpty();
     }
 

@@ -35,8 +35,11 @@ public final class Settlement {
 
     private final DesiredState desiredState;
     private final Holdings holdings;
-    private long epoch = -1;
-    private long incarnation = -1;
+    private long epoch = MemberStatus.NOT_SETTLED;
+
+    /** Incarnation that has settled for {@link #epoch}. */
+    private long incarnation;
+
     private ReleaseProgress reported = ReleaseProgress.NONE;
     private Moment reportAt = Moment.FOREVER;
 

@@ -5,6 +5,7 @@ import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Maps;
+import flip.membership.MemberStatus;
 import flip.membership.WitnessStatus;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.Incarnation;
@@ -144,7 +145,8 @@ public record NodeStatus(
      * @param roundTrip smoothed round-trip time; zero before the first
      * @param leased whether the server says that it holds a lease
      * @param flags flags that the server tells all others
-     * @param settled highest epoch for which the server has settled; -1 when it announced none
+     * @param settled highest epoch for which the server has settled; {@link MemberStatus#NOT_SETTLED} when it announced
+     *     none
      * @param behind time since this node installed the first view for which the server has not settled, at most
      *     {@code since}; zero if there is none
      * @param suspected whether this node suspects it, because there was no round trip for L

@@ -33,7 +33,8 @@ import java.util.function.Supplier;
 
 /** Builds the {@link NodeStatus} from the parts of a node. */
 public final class NodeStatusBuilder {
-    private static final MemberStatus UNHEARD = member(new Incarnation(0, 0), -1, false, ImmutableSet.of(), false);
+    private static final MemberStatus UNHEARD =
+            member(Incarnation.NONE, MemberStatus.NOT_SETTLED, false, ImmutableSet.of(), false);
 
     /** Far more views than a cluster agrees on in the seconds that a server may lag. */
     private static final int MAX_VIEWS = 256;
@@ -172,7 +173,7 @@ public final class NodeStatusBuilder {
         return new MemberStatus(
                 incarnation,
                 settled,
-                -1,
+                View.NONE.epoch(),
                 leased,
                 flags,
                 reached,

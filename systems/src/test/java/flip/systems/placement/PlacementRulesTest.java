@@ -16,11 +16,11 @@ import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.Given;
 import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.FailbackPolicy;
 import flip.systems.catalog.Order;
 import flip.systems.catalog.Program;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -51,7 +51,7 @@ class PlacementRulesTest {
                         .with(Supervision.of(
                                 ImmutableList.of(),
                                 releases,
-                                isManual ? Supervision.MANUAL : Duration.ZERO,
+                                isManual ? FailbackPolicy.MANUAL : FailbackPolicy.IMMEDIATE,
                                 Program.NONE)));
     }
 
@@ -114,7 +114,7 @@ class PlacementRulesTest {
             return Optional.empty();
         }
         HealthCondition owner = after.health(to.get(0), "ip");
-        boolean isManual = spec.supervision().failback().equals(Supervision.MANUAL);
+        boolean isManual = spec.supervision().failback().isManual();
         if (able.stream().anyMatch(it -> after.health(it, "ip").worst().isBetterThan(owner.best()))) {
             return Optional.of("another server is surely better");
         }

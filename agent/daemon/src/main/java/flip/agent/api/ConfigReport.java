@@ -37,7 +37,7 @@ public record ConfigReport(
         Order.Metadata note = order.note();
         return " since "
                 + time(note.atMillis())
-                + (note.untilMillis() == 0 ? "" : " until " + time(note.untilMillis()))
+                + (note.expires() ? " until " + time(note.untilMillis()) : "")
                 + ", by "
                 + note.author()
                 + (note.reason().isEmpty() ? "" : ": " + note.reason());

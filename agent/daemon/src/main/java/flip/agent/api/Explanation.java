@@ -7,8 +7,8 @@ import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DataGroup;
+import flip.systems.catalog.FailbackPolicy;
 import flip.systems.catalog.Order;
-import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.Candidates;
 import flip.systems.placement.Leadership;
@@ -252,8 +252,10 @@ public record Explanation(
             String order = group.movedTo().filter(server::equals).isPresent()
                     ? "`" + ShellQuoting.flip("move", spec.name(), spec.displayName(group.name()), server.value()) + "`"
                     : "`" + ShellQuoting.flip("failback", spec.name()) + "`";
-            boolean isManual = spec.supervision().failback().equals(Supervision.MANUAL);
-            String delay = spec.supervision().failback().isZero() ? "" : ", and the wait of `failback` is over";
+            boolean isManual = spec.supervision().failback().isManual();
+            String delay = spec.supervision().failback().equals(FailbackPolicy.IMMEDIATE)
+                    ? ""
+                    : ", and the wait of `failback` is over";
             String wait = isManual ? ", after " + order : delay;
             if (!view.isUp(server)) {
                 return "when that is up" + wait;

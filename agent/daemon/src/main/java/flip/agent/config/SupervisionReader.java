@@ -8,6 +8,7 @@ import flip.agent.config.json.Json;
 import flip.agent.config.json.ProblemText;
 import flip.agent.os.HostSyntax;
 import flip.membership.protocol.Fitness;
+import flip.systems.catalog.FailbackPolicy;
 import flip.systems.catalog.HealthCheck;
 import flip.systems.catalog.HealthCheck.Kind;
 import flip.systems.catalog.Program;
@@ -37,7 +38,7 @@ final class SupervisionReader {
     }
 
     Supervision read(SystemSpec.Kind kind) {
-        if (kind == SystemSpec.Kind.REPLICATE && !failback().isZero()) {
+        if (kind == SystemSpec.Kind.REPLICATE && !failback().equals(FailbackPolicy.IMMEDIATE)) {
             fields.refuse("failback", "nothing moves in a replicated system, so nothing returns", "Remove it.");
         }
         Supervision usual = Supervision.NONE;
@@ -113,13 +114,16 @@ final class SupervisionReader {
         }
     }
 
-    private Duration failback() {
+    private FailbackPolicy failback() {
         Optional<Json> value = fields.object().find("failback");
         String word = value.flatMap(Json::scalar).orElse("");
         if (value.isEmpty() || word.equals("auto")) {
-            return Duration.ZERO;
+            return FailbackPolicy.IMMEDIATE;
         }
-        Optional<Duration> wait = word.equals("manual") ? Optional.of(Supervision.MANUAL) : Durations.of(value.get());
+        if (word.equals("manual")) {
+            return FailbackPolicy.MANUAL;
+        }
+        Optional<Duration> wait = Durations.of(value.get());
         if (wait.isEmpty()) {
             fields.refuse(
                     "failback",
@@ -133,7 +137,7 @@ final class SupervisionReader {
                             "this failback is in milliseconds",
                             "Write \"" + word + " s\" for seconds.");
         }
-        return wait.orElse(Duration.ZERO);
+        return new FailbackPolicy.Automatic(wait.orElse(Duration.ZERO));
     }
 
     private Program fence() {

@@ -1,15 +1,9 @@
 package flip.agent.runtime;
 
-import com.google.common.collect.ImmutableSet;
-import flip.membership.protocol.AgentVersion;
-import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.Message;
-import flip.membership.protocol.OverdueGroups;
-import flip.membership.protocol.ReleaseProgress;
 import flip.membership.protocol.Roster;
 import flip.membership.protocol.ServerId;
-import java.time.Duration;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
@@ -43,24 +37,6 @@ record ControlMessageHandler(
     }
 
     void send(ServerId to, Message.Body body) {
-        Header header = new Header(
-                self,
-                0,
-                0,
-                0,
-                0,
-                0,
-                0,
-                0,
-                0,
-                new ConfigVersion(0, 0),
-                Header.Wants.OUT,
-                false,
-                ImmutableSet.of(),
-                Duration.ZERO,
-                ReleaseProgress.NONE,
-                OverdueGroups.NONE,
-                AgentVersion.UNKNOWN);
-        network.accept(to, new Message(header, body));
+        network.accept(to, new Message(Header.ofSender(self), body));
     }
 }

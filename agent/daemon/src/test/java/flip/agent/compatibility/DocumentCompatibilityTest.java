@@ -19,12 +19,14 @@ import flip.membership.protocol.ServerState;
 import flip.membership.protocol.Timing;
 import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.FailbackPolicy;
 import flip.systems.catalog.Order;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.DocumentDraft;
 import flip.systems.placement.Placement;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -184,7 +186,10 @@ class DocumentCompatibilityTest {
                     + " supervises "
                     + List.of(
                             more.releasesWhenAllFail(),
-                            more.failback(),
+                            // The frozen samples show "manual" as minus one second.
+                            more.failback() instanceof FailbackPolicy.Automatic automatic
+                                    ? automatic.delay()
+                                    : Duration.ofSeconds(-1),
                             more.checkInterval(),
                             more.restart(),
                             more.fenceTimeout(),

@@ -178,7 +178,7 @@ public final class StatusReportBuilder {
                 note.author(),
                 note.reason(),
                 time(note.atMillis()),
-                note.untilMillis() == 0 ? null : time(note.untilMillis()));
+                note.expires() ? time(note.untilMillis()) : null);
     }
 
     private static String time(long millis) {
