@@ -122,6 +122,31 @@ public record Order(Kind kind, String server, String system, String group, Metad
         }
     }
 
+    /** Makes a {@link Kind#DRAIN}. */
+    public static Order drain(String server, Metadata note) {
+        return new Order(Kind.DRAIN, server, "", "", note);
+    }
+
+    /** Makes a {@link Kind#REBOOT}. */
+    public static Order reboot(String server, Metadata note) {
+        return new Order(Kind.REBOOT, server, "", "", note);
+    }
+
+    /** Makes a {@link Kind#PAUSE}. */
+    public static Order pause(Metadata note) {
+        return new Order(Kind.PAUSE, "", "", "", note);
+    }
+
+    /** Makes a {@link Kind#FAILBACK} of one group, or of a whole system if the group is empty. */
+    public static Order failback(String system, String group, Metadata note) {
+        return new Order(Kind.FAILBACK, "", system, group, note);
+    }
+
+    /** Makes a {@link Kind#FAILBACK} of all systems. */
+    public static Order failbackOfAll(Metadata note) {
+        return failback("", "", note);
+    }
+
     /** Returns whether a text may stand in a line of the document. */
     public static boolean isLine(String text) {
         return text.codePoints()

@@ -15,6 +15,11 @@ public final class BadRequestException extends IllegalArgumentException {
         return new BadRequestException(field, "the field " + field + " is missing");
     }
 
+    /** A body that is wrong as a whole. */
+    static BadRequestException ofBody(String message) {
+        return new BadRequestException("", message);
+    }
+
     /** Name of the JSON field or query parameter; empty if the whole body is wrong. */
     public String field() {
         return field;

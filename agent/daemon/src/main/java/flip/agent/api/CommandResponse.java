@@ -36,6 +36,12 @@ public record CommandResponse(
     /** Everything is as the command wants it already. */
     public static final String UNCHANGED = "unchanged";
 
+    /** Answer of a dry run that would move these data, and leave the configuration as it is. */
+    public static CommandResponse previewOfMoves(
+            long revision, String message, List<Moved> moves, List<String> warnings) {
+        return new CommandResponse(PREVIEW, revision, message, "", List.of(), moves, warnings, List.of(), true, "");
+    }
+
     /** The same answer, for a command that has not got further than the message says. */
     public CommandResponse incomplete(String why) {
         return new CommandResponse(

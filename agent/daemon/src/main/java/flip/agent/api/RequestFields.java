@@ -23,7 +23,7 @@ final class RequestFields {
         try {
             json = JsonParser.parseString(body).getAsJsonObject();
         } catch (JsonParseException | IllegalStateException e) {
-            throw new BadRequestException("", "the body must be an object, " + example);
+            throw BadRequestException.ofBody("the body must be an object, " + example);
         }
     }
 

@@ -43,8 +43,13 @@ public record Selection(SystemSpec spec, String group) {
         return document.systems().containsKey(system)
                         || (find(all, system).isEmpty()
                                 && IpAddress.ofDatum(system).isEmpty())
-                ? new Selection(system(document, system), "")
+                ? whole(system(document, system))
                 : of(document, "", system);
+    }
+
+    /** Selects all groups of a system. */
+    public static Selection whole(SystemSpec spec) {
+        return new Selection(spec, "");
     }
 
     /** Finds a system, or refuses with the names of all. */

@@ -341,6 +341,9 @@ public record StatusReport(
 
         /** Only some data of the system have a kernel lease. */
         public static final String PARTLY = "partly";
+
+        /** Report of a system that begins with no driver, and so has none of these protections. */
+        public static final LayersReport WITHOUT_DRIVER = new LayersReport("", false, "");
     }
 
     /**

@@ -240,7 +240,7 @@ final class Driver implements ResidentProgram {
 
     private void clockTold(DriverMessage.Answer answer) {
         long now = System.nanoTime();
-        if (answer.number() == 0) {
+        if (answer.isOfAgent()) {
             return; // The process is gone.
         }
         if (!answer.ok() || !leases.clockTold(answer.rest(), now)) {

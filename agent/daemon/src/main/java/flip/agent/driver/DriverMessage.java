@@ -27,6 +27,18 @@ public sealed interface DriverMessage {
      * @param rest what was asked for, or the reason why not
      */
     record Answer(long number, Verdict verdict, String rest) implements DriverMessage {
+        /** Number that no request has. */
+        private static final long OF_AGENT = 0;
+
+        /** Makes an answer that the agent gives itself, because no process does. */
+        static Answer ofAgent(Verdict verdict, String reason) {
+            return new Answer(OF_AGENT, verdict, reason);
+        }
+
+        boolean isOfAgent() {
+            return number == OF_AGENT;
+        }
+
         public boolean ok() {
             return verdict == Verdict.OK;
         }

@@ -110,16 +110,16 @@ final class DriverRequest {
     }
 
     void fail(String reason) {
-        answer(new DriverMessage.Answer(0, DriverMessage.Verdict.FAILED, reason));
+        answer(DriverMessage.Answer.ofAgent(DriverMessage.Verdict.FAILED, reason));
     }
 
     /** Fails a request that no driver was asked. */
     void failUnasked(String reason) {
-        answer(new DriverMessage.Answer(0, DriverMessage.Verdict.NOT_ASKED, reason));
+        answer(DriverMessage.Answer.ofAgent(DriverMessage.Verdict.NOT_ASKED, reason));
     }
 
     /** Refuses the request because the lease that it needs is missing. */
     void refuseUnleased(String reason) {
-        answer(new DriverMessage.Answer(0, DriverMessage.Verdict.UNLEASED, reason));
+        answer(DriverMessage.Answer.ofAgent(DriverMessage.Verdict.UNLEASED, reason));
     }
 }

@@ -186,7 +186,7 @@ final class DriverRequests {
     /** Answers the waiting runs that were carried out without a process. */
     void succeedWaiting(Predicate<Run> done) {
         removeWaiting(done)
-                .forEach(request -> request.answer(new DriverMessage.Answer(0, DriverMessage.Verdict.OK, "")));
+                .forEach(request -> request.answer(DriverMessage.Answer.ofAgent(DriverMessage.Verdict.OK, "")));
     }
 
     private List<DriverRequest> removeWaiting(Predicate<Run> which) {

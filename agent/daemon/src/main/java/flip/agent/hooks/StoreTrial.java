@@ -23,6 +23,9 @@ import java.util.Optional;
 public final class StoreTrial {
     private static final String FIRST_VALUE = "trial.1";
     private static final String SECOND_VALUE = "trial.2";
+    /** A trial waits for each answer, so its requests need no ids of their own. */
+    private static final long REQUEST_ID = 0;
+
     private static final int RECORD_BYTES = 2000;
     private static final Duration MIN_TIMEOUT = Duration.ofMillis(100);
 
@@ -49,11 +52,12 @@ public final class StoreTrial {
     public Optional<String> claimTwice() {
         for (String value : List.of(FIRST_VALUE, SECOND_VALUE)) {
             Duration begin = age.elapsed();
-            WitnessAnswer answer = store.claim(new WitnessRequest.Claim(0, nextTimeout(), program, name, value))
+            WitnessAnswer answer = store.claim(
+                            new WitnessRequest.Claim(REQUEST_ID, nextTimeout(), program, name, value))
                     .join();
             claimTime = age.elapsed().minus(begin);
             Optional<String> failure = expect(
-                    new WitnessAnswer.Stored(0, FIRST_VALUE),
+                    new WitnessAnswer.Stored(REQUEST_ID, FIRST_VALUE),
                     answer,
                     program.get(0) + " does not keep the first claim, so both servers could win");
             if (failure.isPresent()) {
@@ -70,7 +74,7 @@ public final class StoreTrial {
 
     /** Reads the claim back. It follows {@link #claimTwice}. */
     public Optional<String> readClaim() {
-        return expect(new WitnessAnswer.Stored(0, FIRST_VALUE), get(name), "it does not print what is stored")
+        return expect(new WitnessAnswer.Stored(REQUEST_ID, FIRST_VALUE), get(name), "it does not print what is stored")
                 .map(why -> "the form `get NAME` fails: " + why);
     }
 
@@ -81,16 +85,18 @@ public final class StoreTrial {
         new SecureRandom().nextBytes(filler);
         Handoff record = new Handoff(View.NONE, HexFormat.of().formatHex(filler));
         String recordName = name + "-handoff";
-        WitnessAnswer written = store.put(new WitnessRequest.Put(0, nextTimeout(), program, recordName, record))
+        WitnessAnswer written = store.put(
+                        new WitnessRequest.Put(REQUEST_ID, nextTimeout(), program, recordName, record))
                 .join();
         return expect(
-                new WitnessAnswer.Found(0, record),
+                new WitnessAnswer.Found(REQUEST_ID, record),
                 written instanceof WitnessAnswer.Written ? get(recordName) : written,
                 "`get` prints something else than `put` was given");
     }
 
     private WitnessAnswer get(String key) {
-        return store.get(new WitnessRequest.Get(0, nextTimeout(), program, key)).join();
+        return store.get(new WitnessRequest.Get(REQUEST_ID, nextTimeout(), program, key))
+                .join();
     }
 
     private Duration nextTimeout() {

@@ -44,6 +44,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -315,10 +316,14 @@ final class FailoverTracker {
                         new OpenFailover(spec, groups, self, Cause.LEASE_LOST, self + " lost its lease", timeline);
                 outage.witnessed = true;
                 outage.retarget(now, List.of(self));
-                outage.obstacle = witnessDecidedAt.isAfter(ended.at())
-                        ? "The lease ended while this server waited for the witness." + witnessAdvice()
-                        : "Look for a lost quorum, a stalled host, or a driver that ended: `flip events` tells.";
-                stallAdvice(now).ifPresent(it -> outage.obstacle = it);
+                outage.advice = stallAdvice(now)
+                        .or(
+                                () -> Optional.of(
+                                        witnessDecidedAt.isAfter(ended.at())
+                                                ? "The lease ended while this server waited for the witness."
+                                                        + witnessAdvice()
+                                                : "Look for a lost quorum, a stalled host, or a driver that ended: `flip events` tells."));
+
                 open.put(spec.name(), outage);
             }
         }
@@ -364,7 +369,7 @@ final class FailoverTracker {
             failover.begin(now, before.view());
             failover.retarget(now, assigned.to());
             if (cause.isFailure() && assigned.from().contains(self)) {
-                stallAdvice(now).ifPresent(it -> failover.obstacle = it);
+                stallAdvice(now).ifPresent(it -> failover.advice = Optional.of(it));
             }
             open.put(system, failover);
         }
@@ -431,8 +436,8 @@ final class FailoverTracker {
         private final String reason;
         private FailoverTimeline timeline;
 
-        /** 0 until the listener is told. */
-        private long id;
+        /** Empty until the listener is told. */
+        private OptionalLong id = OptionalLong.empty();
 
         private List<DatumName> data = List.of();
         private List<ServerId> to = List.of();
@@ -444,8 +449,8 @@ final class FailoverTracker {
         /** Whether the move waits for {@code flip resume}. */
         private boolean paused;
 
-        /** Advice for a failover that no setting could have made shorter; else empty. */
-        private String obstacle = "";
+        /** Advice that replaces that of the time line, because a known cause explains the gap. */
+        private Optional<String> advice = Optional.empty();
 
         /** Last good try of an unfit former owner, once it is known. */
         private Optional<Moment> lastServed = Optional.empty();
@@ -515,9 +520,9 @@ final class FailoverTracker {
                 timeline.mark(Stage.LAST_HEARD, heard, from, false);
                 timeline.mark(Stage.SUSPECTED, silence.suspected(), from, false);
                 if (witnessDecidedAt.isAfter(heard.plus(timing.longestBinding()))) {
-                    obstacle = "The failover waited for the witness." + witnessAdvice();
+                    advice = Optional.of("The failover waited for the witness." + witnessAdvice());
                 } else if (unleasedAt.isAfter(heard.plus(timing.longestBinding()))) {
-                    obstacle = "The failover waited for a quorum. No setting shortens that.";
+                    advice = Optional.of("The failover waited for a quorum. No setting shortens that.");
                 }
             } else { // Only the voters have watched it, and they wait for so long.
                 heard = now.minus(timing.longestBinding());
@@ -541,7 +546,7 @@ final class FailoverTracker {
             part.paused = paused;
             part.stalled = stalled;
             part.lastServed = lastServed;
-            part.obstacle = obstacle;
+            part.advice = advice;
             open.put(spec.name(), part);
             return part;
         }
@@ -553,13 +558,14 @@ final class FailoverTracker {
             changed = true;
             paused |= plan.revision().isPaused();
             if (to.isEmpty()) {
-                obstacle = spec.supervision()
-                        .follow()
-                        .map(path -> "The gap includes the wait for a leader of " + path + " on a fit server.")
-                        .orElse(
-                                spec.hasRoleCheck()
-                                        ? "The gap includes the wait for a primary."
-                                        : "No server could take over. Look for a drain, or let one more server carry the system.");
+                advice = Optional.of(
+                        spec.supervision()
+                                .follow()
+                                .map(path -> "The gap includes the wait for a leader of " + path + " on a fit server.")
+                                .orElse(
+                                        spec.hasRoleCheck()
+                                                ? "The gap includes the wait for a primary."
+                                                : "No server could take over. Look for a drain, or let one more server carry the system."));
             }
         }
 
@@ -568,10 +574,10 @@ final class FailoverTracker {
             groups.removeIf(it -> !plan.groups().containsKey(new DataGroupName(spec.name(), it)));
             listData();
             if (paused && !plan.revision().isPaused()) {
-                if (id == 0) {
+                if (id.isEmpty()) {
                     timeline = newTimeline(now, time); // The gap begins only now.
                 } else {
-                    obstacle = "The failover waited for `flip resume`.";
+                    advice = Optional.of("The failover waited for `flip resume`.");
                 }
                 paused = false;
                 waitsSince = now;
@@ -581,11 +587,11 @@ final class FailoverTracker {
         /** Looks for progress, and tells the listener. Returns whether the failover is over. */
         boolean advance(Moment now, Map<ServerId, MemberStatus> members) {
             markEndOfWait(now);
-            if (id == 0 && from.equals(self) && node.isStopping()) {
+            if (id.isEmpty() && from.equals(self) && node.isStopping()) {
                 return !waitsForSuccessor; // This agent will be gone before the end.
             }
             markLastServed();
-            if (id == 0
+            if (id.isEmpty()
                     && !timeline.has(Stage.RELEASED)
                     && plan.view().isAvailable(from)
                     && cause != Cause.SERVER_DOWN
@@ -758,12 +764,12 @@ final class FailoverTracker {
         }
 
         Failover toRecord() {
-            if (id == 0) {
-                id = ++lastId;
+            if (id.isEmpty()) {
+                id = OptionalLong.of(++lastId);
             }
             boolean ended = timeline.has(Stage.ACQUIRED);
             return new Failover(
-                    id,
+                    id.getAsLong(),
                     spec.name(),
                     data.stream().limit(Failover.MAX_DATA).map(DatumName::datum).toList(),
                     data.size(),
@@ -776,7 +782,7 @@ final class FailoverTracker {
                     ended ? Long.valueOf(timeline.gap().toMillis()) : null,
                     timeline.isEstimated() || cause.isAnnouncedLate(),
                     timeline.steps(),
-                    ended && obstacle.isEmpty() ? timeline.advice(cause, spec, plan.timing()) : obstacle);
+                    advice.orElseGet(() -> ended ? timeline.advice(cause, spec, plan.timing()) : ""));
         }
     }
 }

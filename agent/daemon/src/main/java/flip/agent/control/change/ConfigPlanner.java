@@ -46,11 +46,10 @@ public final class ConfigPlanner {
      *
      * @param name of the configuration, with which a refusal begins
      * @param requested kinds of risks that the command itself asks for, and that need no warning
-     * @return a change without a summary. It is empty if the configuration is in force, or is not newer
+     * @return an empty plan if the configuration is in force, or is not newer
      * @throws RefusedChangeException when it needs {@code --force}, or a server refuses it
      */
-    public PlannedChange plan(
-            Agreed agreed, ClusterSpec wanted, String name, Trigger trigger, Set<Risk.Kind> requested) {
+    public ConfigPlan plan(Agreed agreed, ClusterSpec wanted, String name, Trigger trigger, Set<Risk.Kind> requested) {
         ClusterSpec inForce = agreed.clusterSpec();
         DocumentDraft draft = new DocumentDraft(inForce, agreed.view());
         List<Risk> risks = risks(inForce, wanted).stream()
@@ -58,7 +57,7 @@ public final class ConfigPlanner {
                 .toList();
         Verdict verdict = ConfigPolicy.decide(trigger, inForce, wanted, risks);
         if (verdict == Verdict.NOT_NEWER) {
-            return new PlannedChange(draft, "", "");
+            return ConfigPlan.sameConfiguration(draft);
         }
         if (verdict == Verdict.NEEDS_FORCE) {
             throw new RefusedChangeException(name + " " + String.join("; it ", clauses(risks))
@@ -73,7 +72,7 @@ public final class ConfigPlanner {
         if (differences.isEmpty()
                 && !ConfigPolicy.isNewer(wanted, inForce)
                 && inForce.revision().lostChange().isEmpty()) {
-            return new PlannedChange(draft, "", "");
+            return ConfigPlan.sameConfiguration(draft);
         }
         ClusterSpec next = withVersion(wanted, ConfigPolicy.nextVersion(inForce, wanted));
         ClusterValidator.Result checked = validator.validate(agreed, next, trigger == Trigger.START);
@@ -93,7 +92,7 @@ public final class ConfigPlanner {
                         restarts(inForce, wanted).stream())
                 .map(it -> "this change " + it)
                 .toList();
-        return new PlannedChange(draft.configure(next), "", "", "", differences, warnings, checked.silent());
+        return new ConfigPlan(draft.configure(next), differences, warnings, checked.silent());
     }
 
     private ClusterSpec withVersion(ClusterSpec spec, long version) {

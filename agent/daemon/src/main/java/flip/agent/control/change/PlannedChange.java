@@ -1,43 +1,51 @@
 package flip.agent.control.change;
 
-import flip.membership.protocol.ServerId;
+import com.google.common.collect.ImmutableList;
 import flip.systems.placement.DocumentDraft;
 import java.util.List;
 
 /**
- * A command, as a draft of the next document.
+ * A command, as a draft of the next document and the texts for its answer.
  *
- * @param summary what it does, as a statement
- * @param undo command that takes it back; empty if there is none
- * @param hint what the operator does next; empty if nothing
- * @param differences of the configuration, a line each
- * @param warnings for the operator, before the change is made
- * @param silent servers that are up, and have not said in time whether the configuration works there
+ * @param summary what the command does, as a statement
+ * @param hints sentences on what the operator does next, without full stops
  */
-public record PlannedChange(
-        DocumentDraft draft,
-        String summary,
-        String undo,
-        String hint,
-        List<String> differences,
-        List<String> warnings,
-        List<ServerId> silent) {
-    /** A change without warnings. */
-    public PlannedChange(DocumentDraft draft, String summary, String undo, String hint, List<String> differences) {
-        this(draft, summary, undo, hint, differences, List.of(), List.of());
+public record PlannedChange(ConfigPlan plan, String summary, Undo undo, List<String> hints) {
+    /** Makes a change of the configuration, without an undo or hints. */
+    public static PlannedChange of(ConfigPlan plan, String summary) {
+        return new PlannedChange(plan, summary, new Undo.None(), List.of());
     }
 
-    /** A change of the orders or keys alone. */
-    public PlannedChange(DocumentDraft draft, String summary, String undo) {
-        this(draft, summary, undo, "", List.of());
+    /** Makes a change of the orders or keys alone, without an undo or hints. */
+    public static PlannedChange of(DocumentDraft draft, String summary) {
+        return of(ConfigPlan.sameConfiguration(draft), summary);
     }
 
-    /** The same change with its texts. */
-    public PlannedChange described(String newSummary, String newUndo, String newHint) {
-        return new PlannedChange(draft, newSummary, newUndo, newHint, differences, warnings, silent);
+    /** Returns a copy that this command line takes back. */
+    public PlannedChange undoneBy(String commandLine) {
+        return new PlannedChange(plan, summary, new Undo.Command(commandLine), hints);
     }
 
+    /** Returns a copy that the former configuration takes back. */
+    public PlannedChange undoneByFormerConfiguration() {
+        return new PlannedChange(plan, summary, new Undo.FormerConfiguration(), hints);
+    }
+
+    /** Returns a copy with one more hint, after the others. */
+    public PlannedChange withHint(String hint) {
+        return new PlannedChange(
+                plan,
+                summary,
+                undo,
+                ImmutableList.<String>builder().addAll(hints).add(hint).build());
+    }
+
+    public DocumentDraft draft() {
+        return plan.draft();
+    }
+
+    /** Returns whether the command changes nothing. */
     public boolean isEmpty() {
-        return !draft.isChanged();
+        return plan.isEmpty();
     }
 }

@@ -29,6 +29,7 @@ import flip.agent.config.WatchedAddresses;
 import flip.agent.config.json.Json;
 import flip.agent.config.json.Problems;
 import flip.agent.config.json.SourcePosition;
+import flip.agent.control.change.ConfigPlan;
 import flip.agent.control.change.ConfigPlanner;
 import flip.agent.control.change.HostBoot;
 import flip.agent.control.change.HostValidator;
@@ -69,11 +70,14 @@ final class ChangeFactory {
     private static final String DATA = "data";
     private static final String CONFIGURATION = "configuration";
 
+    /** The field {@code for} of an order that lasts until it is undone. */
+    private static final String NO_DURATION = "";
+
     private final CommandRequest request;
     private final Agreed agreed;
     private final String author;
     private final HostValidator host;
-    private final UndoFiles undoFiles;
+
     private final ConfigPlanner planner;
     private final ClusterKeys keys;
     private final LocalConfigFile ownFile;
@@ -91,7 +95,7 @@ final class ChangeFactory {
         this.agreed = agreed;
         this.author = author;
         this.host = host;
-        undoFiles = new UndoFiles(host.settings().dataDir());
+
         this.planner = planner;
         this.keys = keys;
         this.ownFile = ownFile;
@@ -144,16 +148,14 @@ final class ChangeFactory {
                 && !ConfigDifferences.paths(agreed.text(), text).isEmpty()) {
             throw managedByFile();
         }
-        PlannedChange change =
+        ConfigPlan plan =
                 planner.plan(agreed, file, "the file", command.force() ? Trigger.FORCE : Trigger.APPLY, Set.of());
-        if (change.differences().isEmpty()) {
-            return change.described(
-                    change.isEmpty() ? "this configuration is in force" : "only the version is raised", "", "");
+        if (plan.differences().isEmpty()) {
+            return PlannedChange.of(
+                    plan, plan.isEmpty() ? "this configuration is in force" : "only the version is raised");
         }
-        return change.described(
-                "the configuration is replaced",
-                new ConfigEdit(text).isManagedByFile() ? "" : undoFiles.command(agreed.revision()),
-                "");
+        PlannedChange change = PlannedChange.of(plan, "the configuration is replaced");
+        return new ConfigEdit(text).isManagedByFile() ? change : change.undoneByFormerConfiguration();
     }
 
     private RefusedChangeException managedByFile() {
@@ -186,17 +188,22 @@ final class ChangeFactory {
         List<String> systems = named.isEmpty() && !command.arbiter()
                 ? agreed.clusterSpec().systems().keySet().asList()
                 : named;
-        return configure(inField("address", () -> edit().addServer(id, command.address(), systems, votes)), Set.of())
-                .described(
+        ConfigPlan plan =
+                configure(inField("address", () -> edit().addServer(id, command.address(), systems, votes)), Set.of());
+        return PlannedChange.of(
+                        plan,
                         id + " is added"
-                                + (votes || command.noVote() ? "" : ", without a vote: the cluster has enough voters"),
-                        flip(SERVER, "remove", id),
+                                + (votes || command.noVote() ? "" : ", without a vote: the cluster has enough voters"))
+                .undoneBy(flip(SERVER, "remove", id))
+                .withHint(
                         "It joins when its agent runs: `flip config --save`, then copy this server's file and any key_file to it, without an `id` or a `bind`");
     }
 
     private PlannedChange removeServer(String id) {
-        PlannedChange change = configure(edit().removeServer(id), Set.of(Risk.Kind.SERVER_REMOVED))
-                .described(id + " is removed", undoFiles.command(agreed.revision()), "Stop its agent, if that runs");
+        ConfigPlan plan = configure(edit().removeServer(id), Set.of(Risk.Kind.SERVER_REMOVED));
+        PlannedChange change = PlannedChange.of(plan, id + " is removed")
+                .undoneByFormerConfiguration()
+                .withHint("Stop its agent, if that runs");
         change.draft().requireSuccessors(change.draft().build(author, change.summary()));
         return change;
     }
@@ -208,13 +215,12 @@ final class ChangeFactory {
         refuseSecondGroup(spec, data);
         String undo = flip(Stream.concat(Stream.of("data", "remove", spec.name()), data.stream())
                 .toArray(String[]::new));
-        // Only scripts get that far with another name.
-        boolean isOdd = WatchedAddresses.isBuiltIn(spec) && !data.stream().allMatch(ChangeFactory::isAddress);
-        return configure(edit().addData(spec.name(), data), Set.of())
-                .described(
-                        subject(data) + "added to " + spec.name(),
-                        undo,
-                        isOdd ? "Mind that flip's own ip_up takes only addresses" : "");
+        ConfigPlan plan = configure(edit().addData(spec.name(), data), Set.of());
+        PlannedChange change = PlannedChange.of(plan, subject(data) + "added to " + spec.name())
+                .undoneBy(undo);
+        // With flip's driver, the reader has refused a name that is no address. With scripts, it accepts any name.
+        boolean mayFail = WatchedAddresses.isBuiltIn(spec) && !data.stream().allMatch(ChangeFactory::isAddress);
+        return mayFail ? change.withHint("Mind that flip's own ip_up takes only addresses") : change;
     }
 
     /** The only system, or else the only one whose data are of the same kind as these. */
@@ -243,8 +249,10 @@ final class ChangeFactory {
                 ? select("", names.get(0)).spec()
                 : Selection.system(agreed.clusterSpec(), command.system());
         List<String> data = names.stream().map(it -> idOf(spec, it)).toList();
-        return configure(inField(DATA, () -> edit().removeData(spec.name(), data)), Set.of(Risk.Kind.DATUM_REMOVED))
-                .described(subject(data) + "removed from " + spec.name(), undoFiles.command(agreed.revision()), "");
+        ConfigPlan plan =
+                configure(inField(DATA, () -> edit().removeData(spec.name(), data)), Set.of(Risk.Kind.DATUM_REMOVED));
+        return PlannedChange.of(plan, subject(data) + "removed from " + spec.name())
+                .undoneByFormerConfiguration();
     }
 
     /** An operator may leave out the prefix length. */
@@ -294,7 +302,7 @@ final class ChangeFactory {
      *
      * @param requested what it is told to remove
      */
-    private PlannedChange configure(ConfigEdit edit, Set<Risk.Kind> requested) {
+    private ConfigPlan configure(ConfigEdit edit, Set<Risk.Kind> requested) {
         if (edit.isManagedByFile()) {
             throw managedByFile();
         }
@@ -342,10 +350,8 @@ final class ChangeFactory {
     private PlannedChange drain(Drain command) {
         String id = server(command.server());
         RollingDrain.withoutSteps(draft, id);
-        return give(
-                new Order(Kind.DRAIN, id, "", "", note(command.duration(), command.reason())),
-                command.duration(),
-                flip("undrain", id));
+        return placeOrder(Order.drain(id, metadata(command.duration(), command.reason())), command.duration())
+                .undoneBy(flip("undrain", id));
     }
 
     private PlannedChange drainForReboot(Drain command) {
@@ -358,10 +364,9 @@ final class ChangeFactory {
             throw new BadRequestException(
                     "for_reboot", "a drain for a reboot is for the whole server, and ends by itself");
         }
-        return give(
-                new Order(Kind.REBOOT, id, "", "", note("", command.reason()).inBoot(HostBoot.id())),
-                "",
-                flip("undrain", id));
+        return placeOrder(
+                        Order.reboot(id, metadata(NO_DURATION, command.reason()).inBoot(HostBoot.id())), NO_DURATION)
+                .undoneBy(flip("undrain", id));
     }
 
     private PlannedChange undrain(String id) {
@@ -377,21 +382,25 @@ final class ChangeFactory {
                 .map(it -> "; its drain of " + it.label() + " stays until `"
                         + flip("undrain", id, it.systemName(), it.datum()) + "`")
                 .orElse("");
-        return new PlannedChange(
-                draft,
-                id + (wasDrained ? state : rest.isEmpty() ? " is not drained" : " is not drained as a whole") + rest,
-                flip("drain", id));
+        return PlannedChange.of(
+                        draft,
+                        id
+                                + (wasDrained
+                                        ? state
+                                        : rest.isEmpty() ? " is not drained" : " is not drained as a whole")
+                                + rest)
+                .undoneBy(flip("drain", id));
     }
 
     private PlannedChange move(AdminCommand.Move command) {
         String id = server(command.server());
         Selection what = select(command.system(), command.datum());
-        return give(
-                new Order(Kind.MOVE, id, what.systemName(), what.group(), note(command.duration(), command.reason())),
-                command.duration(),
-                moveInForce(what)
-                        .filter(it -> !it.equals(flip("move", what.systemName(), what.datum(), id)))
-                        .orElse(flip("failback", what.systemName(), what.datum())));
+        String undo = moveInForce(what)
+                .filter(it -> !it.equals(flip("move", what.systemName(), what.datum(), id)))
+                .orElse(flip("failback", what.systemName(), what.datum()));
+        Order order = new Order(
+                Kind.MOVE, id, what.systemName(), what.group(), metadata(command.duration(), command.reason()));
+        return placeOrder(order, command.duration()).undoneBy(undo);
     }
 
     /** The command that repeats the operator's present move of a group. */
@@ -404,14 +413,14 @@ final class ChangeFactory {
 
     private PlannedChange failback(Failback command) {
         if (command.system().isEmpty() && command.datum().isEmpty()) {
-            return failbackSystem("");
+            return placeOrder(Order.failbackOfAll(metadata()), NO_DURATION);
         }
         Selection what = select(command.system(), command.datum());
-        return what.group().isEmpty() ? failbackSystem(what.systemName()) : failbackGroup(what);
+        return what.group().isEmpty() ? placeFailback(what) : failbackGroup(what);
     }
 
-    private PlannedChange failbackSystem(String system) {
-        return give(new Order(Kind.FAILBACK, "", system, "", note("", "")), "", "");
+    private PlannedChange placeFailback(Selection what) {
+        return placeOrder(Order.failback(what.systemName(), what.group(), metadata()), NO_DURATION);
     }
 
     private PlannedChange failbackGroup(Selection what) {
@@ -437,24 +446,23 @@ final class ChangeFactory {
         if (!what.spec().isFollower()
                 && group.movedTo().isEmpty()
                 && home.filter(it -> !owners.contains(it)).isPresent()) {
-            return give(new Order(Kind.FAILBACK, "", system, what.group(), note("", "")), "", "");
+            return placeFailback(what);
         }
         draft.removeIf(it -> it.isMove() && it.concerns(system, what.group()));
-        return new PlannedChange(
+        PlannedChange change = PlannedChange.of(
                 draft,
                 draft.hasOtherOrdersOrKeys()
                         ? "the move of " + what.label() + " has ended"
-                        : what.label() + " is not moved by hand",
-                moveInForce(what).orElse(""));
+                        : what.label() + " is not moved by hand");
+        return moveInForce(what).map(change::undoneBy).orElse(change);
     }
 
     private PlannedChange ban(Drain command) {
         String id = server(command.server());
         Selection what = select(command.system(), command.datum());
-        return give(
-                new Order(Kind.BAN, id, what.systemName(), what.group(), note(command.duration(), command.reason())),
-                command.duration(),
-                flip("undrain", id, what.systemName(), what.datum()));
+        Order order = new Order(
+                Kind.BAN, id, what.systemName(), what.group(), metadata(command.duration(), command.reason()));
+        return placeOrder(order, command.duration()).undoneBy(flip("undrain", id, what.systemName(), what.datum()));
     }
 
     private PlannedChange unban(Undrain command) {
@@ -472,31 +480,33 @@ final class ChangeFactory {
                     "%s is drained of all of %s: `%s` ends that".formatted(id, system, flip("undrain", id, system)));
         }
         draft.removeIf(it -> bans.contains(it) && (group.isEmpty() || it.group().equals(group)));
-        return new PlannedChange(
-                draft,
-                draft.hasOtherOrdersOrKeys()
-                        ? id + " may hold " + what.label() + " again"
-                        : id + " is not drained of " + what.label(),
-                flip("drain", id, system, what.datum()));
+        return PlannedChange.of(
+                        draft,
+                        draft.hasOtherOrdersOrKeys()
+                                ? id + " may hold " + what.label() + " again"
+                                : id + " is not drained of " + what.label())
+                .undoneBy(flip("drain", id, system, what.datum()));
     }
 
     private PlannedChange pause(Pause command) {
-        PlannedChange change = give(
-                new Order(Kind.PAUSE, "", "", "", note(command.duration(), command.reason())),
-                command.duration(),
-                flip("resume"));
-        String hint = "Nothing fails over meanwhile" + (change.hint().isEmpty() ? "" : ". " + change.hint());
-        return change.described(change.summary(), change.undo(), hint);
+        Order order = Order.pause(metadata(command.duration(), command.reason()));
+        return placeOrder(order, command.duration(), "Nothing fails over meanwhile")
+                .undoneBy(flip("resume"));
     }
 
     private PlannedChange resume() {
-        return new PlannedChange(
-                draft.removeIf(it -> it.kind() == Kind.PAUSE),
-                agreed.clusterSpec().revision().isPaused() ? "the pause has ended" : "flip is not paused",
-                flip("pause"));
+        return PlannedChange.of(
+                        draft.removeIf(it -> it.kind() == Kind.PAUSE),
+                        agreed.clusterSpec().revision().isPaused() ? "the pause has ended" : "flip is not paused")
+                .undoneBy(flip("pause"));
     }
 
-    private PlannedChange give(Order order, String duration, String undo) {
+    /**
+     * Adds an order to the draft.
+     *
+     * @param duration as the operator wrote it, or {@link #NO_DURATION}
+     */
+    private PlannedChange placeOrder(Order order, String duration, String... hints) {
         String reason = order.note().reason();
         String summary = order.sentence(agreed.clusterSpec().systems().values())
                 + (duration.isEmpty() ? "" : " for " + duration)
@@ -504,13 +514,21 @@ final class ChangeFactory {
         boolean losesEnd = duration.isEmpty()
                 && agreed.clusterSpec().revision().orders().stream()
                         .anyMatch(it -> order.replaces(it) && it.note().untilMillis() > 0);
-        String hint = losesEnd ? "It no longer ends by itself: add --for if it should" : "";
-        return new PlannedChange(draft.add(order), summary, undo, hint, List.of());
+        PlannedChange change = PlannedChange.of(draft.add(order), summary);
+        for (String hint : hints) {
+            change = change.withHint(hint);
+        }
+        return losesEnd ? change.withHint("It no longer ends by itself: add --for if it should") : change;
     }
 
     // The fields.
 
-    private Order.Metadata note(String duration, String reason) {
+    /** Metadata of an order without an end or a reason. */
+    private Order.Metadata metadata() {
+        return metadata(NO_DURATION, "");
+    }
+
+    private Order.Metadata metadata(String duration, String reason) {
         long now = System.currentTimeMillis();
         long until = duration.isEmpty() ? 0 : now + duration(duration).toMillis();
         return inField("reason", () -> new Order.Metadata(author, now, until, reason));

@@ -28,6 +28,7 @@ import flip.agent.control.change.ConfigPlanner;
 import flip.agent.control.change.HostValidator;
 import flip.agent.control.change.PlannedChange;
 import flip.agent.control.change.ProposalSubmitter;
+import flip.agent.control.change.Undo;
 import flip.agent.control.file.ConfigReconciler;
 import flip.agent.control.file.ConfigReloader;
 import flip.agent.control.file.LocalConfigFile;
@@ -53,6 +54,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Carries out the commands of operators, each on a thread of its own. Thread-safe. */
@@ -195,15 +197,17 @@ public final class CommandExecutor {
         return Ascii.truncate(author, Order.Metadata.MAX_LENGTH, "...");
     }
 
+    /** Returns the field {@code undo} of the answer. Writes the file that its command line needs. */
     private String undo(PlannedChange change, Agreed before) {
-        if (change.undo().equals(undoFiles.command(before.revision()))) {
+        if (change.undo() instanceof Undo.FormerConfiguration) {
             try {
                 undoFiles.keep(before.revision(), before.text());
+                return undoFiles.command(before.revision());
             } catch (DataDirException e) {
                 return "none, as the former configuration is not kept: " + e.getMessage();
             }
         }
-        return change.undo();
+        return change.undo() instanceof Undo.Command command ? command.line() : "";
     }
 
     /** One command, from its checks to its final answer. */
@@ -286,7 +290,7 @@ public final class CommandExecutor {
                 return new Handover(agreed.clusterSpec(), agreed.view(), List.of());
             }
             String summary = change.summary();
-            if (command instanceof Apply && !change.differences().isEmpty()) { // For the events.
+            if (command instanceof Apply && !change.plan().differences().isEmpty()) { // For the events.
                 summary += " ("
                         + ConfigDifferences.sentence(ConfigDifferences.paths(
                                 agreed.text(), change.draft().configuration().text()))
@@ -360,8 +364,8 @@ public final class CommandExecutor {
                     ? "the cluster has its part of this file"
                     : change.summary();
             String advice = proposes ? advice(change, next) + unchecked(agreed, change, next) : "";
-            List<String> warnings = new ArrayList<>(change.warnings());
-            Optional<String> silent = Optional.of(change.silent())
+            List<String> warnings = new ArrayList<>(change.plan().warnings());
+            Optional<String> silent = Optional.of(change.plan().silent())
                     .filter(it -> !it.isEmpty())
                     .map(it -> Joiner.on(", ").join(it) + " did not say in time whether the configuration works there");
             silent.ifPresent(warnings::add);
@@ -377,7 +381,7 @@ public final class CommandExecutor {
                     request.dryRun() ? agreed.revision() : next.configuration().version(),
                     change.isEmpty() ? "nothing to do: " + summary : message(summary, moves, next) + advice,
                     proposes ? undo(change, agreed) : "",
-                    change.differences(),
+                    change.plan().differences(),
                     MoveText.moved(moves, next),
                     warnings,
                     restartNeeded,
@@ -460,7 +464,7 @@ public final class CommandExecutor {
                     .map(it -> it.value())
                     .toList();
             boolean isFile = command instanceof Apply || command instanceof Reload;
-            return !isFile || change.differences().isEmpty() || absent.isEmpty()
+            return !isFile || change.plan().differences().isEmpty() || absent.isEmpty()
                     ? ""
                     : ". Not checked on "
                             + String.join(", ", absent)
@@ -470,10 +474,10 @@ public final class CommandExecutor {
         }
 
         private static String advice(PlannedChange change, ClusterSpec next) {
-            return (next.revision().isPaused() && !change.differences().isEmpty()
+            return (next.revision().isPaused() && !change.plan().differences().isEmpty()
                             ? ". What is held keeps its former settings until `flip resume`"
                             : "")
-                    + (change.hint().isEmpty() ? "" : ". " + change.hint());
+                    + change.hints().stream().map(it -> ". " + it).collect(Collectors.joining());
         }
 
         /** Waits until the servers have acted on the agreement. Returns what is still missing. */

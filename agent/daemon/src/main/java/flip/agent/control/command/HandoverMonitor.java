@@ -20,6 +20,7 @@ import flip.systems.placement.Placement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -78,13 +79,18 @@ final class HandoverMonitor {
         progress.accept("waiting up to %d s for %s".formatted(timeout.toSeconds(), what));
         return cluster.await(new Arrival(handover, isPlanned, false), baseTimeout)
                 .or(() -> cluster.await(new Arrival(handover, true, true), handover.timeout()))
-                .orElseGet(
-                        () -> new End(Optional.of("%d s were not enough for %s".formatted(timeout.toSeconds(), what))))
+                .orElseGet(() -> End.failed("%d s were not enough for %s".formatted(timeout.toSeconds(), what)))
                 .failure();
     }
 
     /** End of a wait. The failure is empty after a success. */
-    private record End(Optional<String> failure) {}
+    private record End(Optional<String> failure) {
+        static final End SUCCESS = new End(Optional.empty());
+
+        static End failed(String why) {
+            return new End(Optional.of(why));
+        }
+    }
 
     /** Tells whether the data have arrived, or never will. */
     private final class Arrival implements Supplier<Optional<End>> {
@@ -93,7 +99,7 @@ final class HandoverMonitor {
         private final boolean isLate;
 
         /** The plan of a view is computed only once. */
-        private long checkedEpoch = -1;
+        private OptionalLong checkedEpoch = OptionalLong.empty();
 
         Arrival(Handover handover, boolean isPlanned, boolean isLate) {
             this.handover = handover;
@@ -104,14 +110,14 @@ final class HandoverMonitor {
         @Override
         public Optional<End> get() {
             if (cluster.hasArrived(handover.moves())) {
-                return Optional.of(new End(Optional.empty()));
+                return Optional.of(End.SUCCESS);
             }
-            return cluster.lastAgreed().flatMap(this::whyNever).map(why -> new End(Optional.of(why)));
+            return cluster.lastAgreed().flatMap(this::whyNever).map(End::failed);
         }
 
         private Optional<String> whyNever(Agreed now) {
-            if (isPlanned && now.view().epoch() != checkedEpoch) {
-                checkedEpoch = now.view().epoch();
+            if (isPlanned && !checkedEpoch.equals(OptionalLong.of(now.view().epoch()))) {
+                checkedEpoch = OptionalLong.of(now.view().epoch());
                 Optional<String> failure = failure(handover, now);
                 if (failure.isPresent()) {
                     return failure;
@@ -182,22 +188,22 @@ final class HandoverMonitor {
         progress.accept("waiting for %s to stop: at most the grace, and then %d s"
                 .formatted(ElectionReport.leaders(locks), lastPermit.toSeconds() + 1));
         return cluster.await(() -> endOfResignations(server, elections.get()), timeout)
-                .orElseGet(() -> new End(Optional.of("it still has a lock after %d s".formatted(timeout.toSeconds()))))
+                .orElseGet(() -> End.failed("it still has a lock after %d s".formatted(timeout.toSeconds())))
                 .failure();
     }
 
     private Optional<End> endOfResignations(String server, ElectionReport elections) {
         // A server that is not up has an empty table, which proves nothing.
         if (elections.coordinator().isEmpty() || elections.lacksQuorum()) {
-            return Optional.of(new End(
-                    Optional.of("its leaders may still work: this server has lost its quorum, or its agent stops")));
+            return Optional.of(
+                    End.failed("its leaders may still work: this server has lost its quorum, or its agent stops"));
         }
         if (elections.locksOn(server).isEmpty()) {
-            return Optional.of(new End(Optional.empty()));
+            return Optional.of(End.SUCCESS);
         }
         return cluster.lastAgreed()
                 .filter(it -> RollingDrain.isCancelled(it.clusterSpec(), server))
-                .map(it -> new End(Optional.of("the drain has ended before its leaders have")));
+                .map(it -> End.failed("the drain has ended before its leaders have"));
     }
 
     private static Duration lockDelay(LockReport lock) {

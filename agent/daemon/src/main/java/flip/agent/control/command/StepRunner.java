@@ -132,12 +132,10 @@ final class StepRunner {
         if (!dryRun && command.datum().isEmpty()) {
             throw BadRequestException.missing("datum");
         }
-        List<Selection> selections =
-                command.system().isEmpty() && command.datum().isEmpty()
-                        ? document.systems().values().stream()
-                                .map(it -> new Selection(it, ""))
-                                .toList()
-                        : List.of(Selection.of(document, command.system(), command.datum()));
+        List<Selection> selections = command.system().isEmpty()
+                        && command.datum().isEmpty()
+                ? document.systems().values().stream().map(Selection::whole).toList()
+                : List.of(Selection.of(document, command.system(), command.datum()));
         List<Selection> movable =
                 selections.stream().filter(it -> !it.spec().isFollower()).toList();
         if (movable.isEmpty() && !selections.isEmpty()) {
@@ -162,17 +160,7 @@ final class StepRunner {
             return roundTrip(selections.get(0), moves);
         }
         String message = "dry run: " + MoveText.of(moves, "would move", "").orElseThrow() + ", and back";
-        return new CommandResponse(
-                CommandResponse.PREVIEW,
-                agreed.revision(),
-                message,
-                "",
-                List.of(),
-                MoveText.moved(moves, document),
-                warnings,
-                List.of(),
-                true,
-                "");
+        return CommandResponse.previewOfMoves(agreed.revision(), message, MoveText.moved(moves, document), warnings);
     }
 
     private CommandResponse roundTrip(Selection what, List<Move> moves) {

@@ -299,6 +299,7 @@ public final class ConfigReconciler implements AutoCloseable {
             } else {
                 proposals.propose(agreed, change.handover().document());
                 change.change()
+                        .plan()
                         .warnings()
                         .forEach(it -> Events.of(EventCode.CONFIG_WARNING).publish("{} is in force: {}", path, it));
             }
@@ -320,7 +321,7 @@ public final class ConfigReconciler implements AutoCloseable {
             proposals.requireAgreeable(agreed.clusterSpec());
         }
         PlannedChange change =
-                planner.plan(agreed, file, path.toString(), trigger, Set.of()).described(path + " is in force", "", "");
+                PlannedChange.of(planner.plan(agreed, file, path.toString(), trigger, Set.of()), path + " is in force");
         String text = file.configuration().text();
         if (change.isEmpty()) {
             List<String> differences = ConfigDifferences.paths(agreed.text(), text);

@@ -73,7 +73,9 @@ public final class ClusterKeys implements KeyService {
     private volatile List<String> configured;
 
     private volatile boolean isStored;
-    private volatile String trouble = "";
+
+    /** Why this server lacks a key of the cluster, or has not stored it. */
+    private volatile Optional<String> syncFailure = Optional.empty();
 
     public ClusterKeys(Settings settings, ClusterAccess cluster) {
         this(settings, cluster, KeyExchange.DEFAULT_TIMEOUT);
@@ -146,10 +148,7 @@ public final class ClusterKeys implements KeyService {
 
     /** Reason why this server lacks a key of the cluster, or why a stored key is unsafe. */
     public Optional<Problem> problem() {
-        return Optional.of(trouble)
-                .filter(it -> !it.isEmpty())
-                .map(it -> Problem.of(ProblemCode.KEY_MISSING, it))
-                .or(this::weakKey);
+        return syncFailure.map(it -> Problem.of(ProblemCode.KEY_MISSING, it)).or(this::weakKey);
     }
 
     @Override
@@ -224,7 +223,7 @@ public final class ClusterKeys implements KeyService {
         List<String> wanted = agreed.clusterSpec().revision().keyIds();
         boolean hasThem = wanted.equals(ids(secrets));
         if (wanted.isEmpty() || (hasThem && isStored && Files.exists(file.path()))) {
-            trouble = "";
+            syncFailure = Optional.empty();
             return true;
         }
         if (!agreed.isLeased()) {
@@ -233,9 +232,9 @@ public final class ClusterKeys implements KeyService {
         if (hasThem) {
             // They are from the configuration file, or somebody has emptied data_dir. An older
             // configuration file must not bring a removed key back.
-            trouble = "";
+            syncFailure = Optional.empty();
             store(secrets);
-            return trouble.isEmpty();
+            return syncFailure.isEmpty();
         }
         Map<String, String> known = new TreeMap<>();
         fresh.forEach(secret -> known.put(KeyRing.id(secret), secret));
@@ -249,22 +248,21 @@ public final class ClusterKeys implements KeyService {
                 .map(known::get)
                 .limit(SharedSecrets.MAX_KEYS)
                 .toList();
-        trouble = found.size() == wanted.size()
-                ? ""
-                : "this server lacks the key "
-                        + Sets.difference(Set.copyOf(wanted), known.keySet())
-                        + ", and no other one sends it";
+        syncFailure = found.size() == wanted.size()
+                ? Optional.empty()
+                : Optional.of("this server lacks the key " + Sets.difference(Set.copyOf(wanted), known.keySet())
+                        + ", and no other one sends it");
         if (known.containsKey(wanted.get(0)) && !found.equals(secrets)) {
             store(found);
         }
-        return trouble.isEmpty();
+        return syncFailure.isEmpty();
     }
 
     private void store(List<String> found) {
         try {
             file.write(ApiJson.write(found) + "\n");
         } catch (DataDirException e) {
-            trouble = "the keys of the cluster are not stored: " + e.getMessage();
+            syncFailure = Optional.of("the keys of the cluster are not stored: " + e.getMessage());
             return; // Only what survives a restart may count as there.
         }
         isStored = true;
@@ -297,7 +295,7 @@ public final class ClusterKeys implements KeyService {
         }
         String id = KeyRing.id(secret);
         if (inForce(agreed).contains(id)) {
-            return new PlannedChange(draft, "key " + id + " is accepted already", "");
+            return PlannedChange.of(draft, "key " + id + " is accepted already");
         }
         if (inForce(agreed).size() >= SharedSecrets.MAX_KEYS) {
             throw new RefusedChangeException(
@@ -311,12 +309,9 @@ public final class ClusterKeys implements KeyService {
         }
         draft.keys(
                 ImmutableList.<String>builder().addAll(inForce(agreed)).add(id).build());
-        return new PlannedChange(
-                draft,
-                "key " + id + " is added",
-                flip(KEY, "remove", id),
-                "Next: `" + flip(KEY, "use", id) + "`",
-                List.of());
+        return PlannedChange.of(draft, "key " + id + " is added")
+                .undoneBy(flip(KEY, "remove", id))
+                .withHint("Next: `" + flip(KEY, "use", id) + "`");
     }
 
     public PlannedChange use(UseKey request, Agreed agreed, DocumentDraft draft) {
@@ -335,8 +330,9 @@ public final class ClusterKeys implements KeyService {
             }
             draft.keys(ImmutableList.<String>builder().add(id).addAll(others).build());
         }
-        String hint = id.equals(former) ? "" : "Next: `" + flip(KEY, "remove", former) + "`";
-        return new PlannedChange(draft, "key " + id + " is in use", flip(KEY, "use", former), hint, List.of());
+        PlannedChange change =
+                PlannedChange.of(draft, "key " + id + " is in use").undoneBy(flip(KEY, "use", former));
+        return id.equals(former) ? change : change.withHint("Next: `" + flip(KEY, "remove", former) + "`");
     }
 
     public PlannedChange remove(RemoveKey request, Agreed agreed, DocumentDraft draft) {
@@ -351,19 +347,14 @@ public final class ClusterKeys implements KeyService {
         if (ids(secrets).contains(id)) {
             require(request, agreed, theirs -> !theirs.get(0).equals(id), "still encrypts with key " + id);
         }
-        String without = String.join(", ", request.without());
-        String hint = (without.isEmpty()
-                        ? ""
-                        : "The key still opens the cluster through a server that has it: copy "
-                                + file()
-                                + " there before its next start. ")
-                + "Next, on each server: `flip config --save`";
-        return new PlannedChange(
-                draft.keys(ImmutableList.copyOf(others)),
-                "key " + id + " is removed" + (without.isEmpty() ? "" : ", except on " + without),
-                "",
-                hint,
-                List.of());
+        draft.keys(ImmutableList.copyOf(others));
+        String summary = "key " + id + " is removed";
+        PlannedChange change = request.without().isEmpty()
+                ? PlannedChange.of(draft, summary)
+                : PlannedChange.of(draft, summary + ", except on " + String.join(", ", request.without()))
+                        .withHint("The key still opens the cluster through a server that has it: copy " + file()
+                                + " there before its next start");
+        return change.withHint("Next, on each server: `flip config --save`");
     }
 
     private static String take(String id, List<String> ids) {

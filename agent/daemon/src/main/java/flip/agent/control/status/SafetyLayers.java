@@ -42,7 +42,7 @@ final class SafetyLayers {
 
     private static LayersReport of(SystemSpec spec, Map<String, DriverReport> drivers, boolean outdated) {
         if (!(spec.firstStep() instanceof ResourceAgent.Driver driver)) {
-            return new LayersReport("", false, "");
+            return LayersReport.WITHOUT_DRIVER;
         }
         List<String> words = Optional.ofNullable(drivers.get(driver.named()))
                 .map(report -> WORDS.splitToList(report.words()))
