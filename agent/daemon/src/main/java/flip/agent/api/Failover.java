@@ -104,7 +104,7 @@ public record Failover(
     /** Why data move. */
     @JsonAdapter(LowerCaseEnums.class)
     public enum Cause {
-        /** The owner was voted down. */
+        /** The owner fell silent. It was voted down, or gave its data up when it was heard again. */
         SERVER_DOWN,
         /** The agent of the owner was stopped. */
         SERVER_LEFT,

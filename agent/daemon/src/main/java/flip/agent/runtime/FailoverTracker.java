@@ -237,8 +237,10 @@ final class FailoverTracker {
     }
 
     private boolean isServing(ServerId id, @Nullable MemberStatus member) {
+        // A restarted server is reached at first while its lease from before the crash is still on record.
         return member != null
                 && member.reached()
+                && !member.suspected()
                 && member.leased()
                 && plan.view().isUp(id, member.incarnation());
     }
@@ -362,9 +364,7 @@ final class FailoverTracker {
                     groups,
                     assigned.from().get(0),
                     cause,
-                    cause == Cause.AGENT_FAILED
-                            ? "the agent of " + assigned.from().get(0) + " died or hung, and its driver handed over"
-                            : assigned.reason(),
+                    reason(cause, assigned),
                     newTimeline(now, time));
             failover.begin(now, before.view());
             failover.retarget(now, assigned.to());
@@ -373,6 +373,22 @@ final class FailoverTracker {
             }
             open.put(system, failover);
         }
+    }
+
+    /** The view says "out" also of a server that has failed. Only the cause tells that from a proper stop. */
+    private String reason(Cause cause, Notice.Assigned assigned) {
+        ServerId from = assigned.from().get(0);
+        if (cause == Cause.AGENT_FAILED) {
+            return "the agent of " + from + " died or hung, and its driver handed over";
+        }
+        return cause == Cause.SERVER_DOWN && !isVotedDown(from) ? from + " did not answer" : assigned.reason();
+    }
+
+    private boolean isVotedDown(ServerId server) {
+        return plan.view()
+                .stateOf(server)
+                .filter(it -> it.state() == ServerState.State.DOWN)
+                .isPresent();
     }
 
     /** Begins when this server accepted the view: the former owner may act on it before this server does. */
@@ -387,15 +403,13 @@ final class FailoverTracker {
         View view = plan.view();
         for (ServerId from : assigned.from()) {
             if (!view.isAvailable(from)) {
-                boolean isDown = view.stateOf(from)
-                        .filter(it -> it.state() == ServerState.State.DOWN)
-                        .isPresent();
+
                 MemberStatus member = node.members().get(from);
                 if (member != null && member.silentSinceLastWill()) {
                     return Cause.AGENT_FAILED;
                 }
                 // A server that was cut off may ask to leave when it is heard again.
-                return isDown || silences.containsKey(from) ? Cause.SERVER_DOWN : Cause.SERVER_LEFT;
+                return isVotedDown(from) || silences.containsKey(from) ? Cause.SERVER_DOWN : Cause.SERVER_LEFT;
             }
             if (placed.group().blockingOrder(from).isPresent()) {
                 return Cause.ORDER;

@@ -41,6 +41,18 @@ class FailoverTrackerTest {
         assertThat(owner.failovers.firstEntry().getValue().advice()).contains("a had paused for", advice);
     }
 
+    @ParameterizedTest
+    @CsvSource({"900, a did not answer", "1200, a did not answer", "5000, a is down"})
+    void aServerThatHasCrashedIsNotSaidToHaveLeft(int millis, String reason) {
+        owner.crashFor(Duration.ofMillis(millis));
+
+        cluster.runFor(3);
+
+        Failover failover = standby.failovers.firstEntry().getValue();
+        assertThat(failover.cause()).isEqualTo(Cause.SERVER_DOWN);
+        assertThat(failover.summary()).isEqualTo("s/d0 moved from a to b, because " + reason);
+    }
+
     @Test
     void theGapAfterACutIsNeverTooShort() {
         Moment cut = cutOffOwner();

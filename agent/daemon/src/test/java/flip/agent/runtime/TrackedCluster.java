@@ -150,20 +150,39 @@ final class TrackedCluster {
         Duration writeTime = Duration.ZERO;
         Moment acquiredAt = Moment.NEVER;
 
-        private final Node node;
-        private final FailoverTracker tracker;
+        private final ServerId id;
+        private Node node;
+        private FailoverTracker tracker;
+        private Optional<PersistentState> disk = Optional.empty();
+        private boolean isCrashed;
         private final List<Notice> notices = new ArrayList<>();
 
         private Server(ServerId id) {
-            node = new Node(
+            this.id = id;
+            node = newNode();
+            tracker = new FailoverTracker(id, node, 0, this);
+        }
+
+        private Node newNode() {
+            return new Node(
                     id,
                     "1.2.3",
                     document,
                     reader,
-                    Optional.empty(),
+                    disk,
                     new SplittableRandom(id.value().hashCode()),
                     now);
-            tracker = new FailoverTracker(id, node, 0, this);
+        }
+
+        /** Loses all but the disk at once, and starts again after that time. */
+        void crashFor(Duration time) {
+            isCrashed = true;
+            after(time, () -> {
+                isCrashed = false;
+                node = newNode();
+                tracker = new FailoverTracker(id, node, 0, this);
+                step(new Event.Ticked());
+            });
         }
 
         Failover only() {
@@ -171,6 +190,9 @@ final class TrackedCluster {
         }
 
         void step(Event event) {
+            if (isCrashed) {
+                return;
+            }
             if (now.isBefore(pausedUntil)) {
                 if (!(event instanceof Event.Ticked)) {
                     after(pausedUntil.since(now), () -> step(event));
@@ -229,6 +251,7 @@ final class TrackedCluster {
 
         @Override
         public void persist(PersistentState state, long number) {
+            disk = Optional.of(state);
             after(writeTime, () -> step(new Event.Persisted(number)));
         }
 
