@@ -37,7 +37,7 @@ class StoreWitnessTest {
 
         fixture.crash("a");
         awaitOwner("b");
-        fixture.awaitStatus("b", status -> status.warnings().toString().contains("b decides alone"));
+        fixture.awaitStatus("b", status -> status.warnings().toString().contains("b has the casting vote"));
         fixture.host("a").boot();
         start("a");
         awaitReady();
@@ -77,7 +77,7 @@ class StoreWitnessTest {
         fixture.crash("b");
         fixture.host("a").boot();
         start("a");
-        fixture.awaitProblem("a", "b decides alone, and is not reached");
+        fixture.awaitProblem("a", "b has the casting vote, and is not reached");
         fixture.awaitTable(Map.of(FIRST, ""));
 
         await().atMost(TIMEOUT).until(() -> fixture.agents().recover("a", "b") == 0);

@@ -116,7 +116,7 @@ class WitnessGuideTest {
                 """);
 
         assertThat(first.run("chmod 755 /etc/flip/scripts/webdav; ! flip doctor --json"))
-                .contains("both servers could win");
+                .contains("both servers could get the casting vote");
     }
 
     /** Connects the hosts, and gives both servers the file for this kind of witness. */

@@ -14,12 +14,12 @@ public enum EventCode {
     FAILOVER_STALLED(
             Topic.FAILOVERS,
             Severity.ERROR,
-            "Data have had no owner for seconds. See `flip status`.",
+            "An address or job has had no owner for seconds. See `flip status`.",
             "failover system datum count from to cause"),
     FAILOVER_ENDED(
             Topic.FAILOVERS,
             Severity.NOTICE,
-            "The new owner holds the data. `gap_ms` is absent if it is not known.",
+            "The new owner holds the address or job. `gap_ms` is absent if it is not known.",
             "failover system datum count from to cause gap_ms estimated"),
     ASSIGNED(
             Topic.FAILOVERS,
@@ -31,23 +31,24 @@ public enum EventCode {
             Topic.FAILOVERS,
             Severity.WARNING,
             Shown.IN_DETAILS,
-            "No server can take the data.",
+            "No server can take an address or job.",
             "system group count from"),
 
     DATA_RELEASED(
             Topic.FAILOVERS,
             Severity.WARNING,
-            "This server gives data up, because it reaches no quorum.",
+            "This server releases addresses or jobs, because it reaches no quorum.",
             "system datum count"),
     HELD_DOWN(
             Topic.FAILOVERS,
             Severity.WARNING,
-            "Data have moved too often for a failed check, and stay for a minute.",
+            "Failed checks have moved a system too often. It stays where it is for a minute.",
             "server system"),
 
     SERVER_UP(Topic.SERVERS, Severity.NOTICE, "A server has joined.", "server"),
     SERVER_DOWN(Topic.SERVERS, Severity.WARNING, "A quorum agreed that a server has failed.", "server"),
-    SERVER_LEFT(Topic.SERVERS, Severity.NOTICE, "An agent has ended, and its data were handed over.", "server"),
+    SERVER_LEFT(
+            Topic.SERVERS, Severity.NOTICE, "An agent has ended or restarted, and holds nothing any more.", "server"),
     SERVER_SUSPECTED(
             Topic.SERVERS,
             Severity.INFO,
@@ -62,11 +63,11 @@ public enum EventCode {
             "server"),
     JOIN_WAITING(
             Topic.SERVERS, Severity.INFO, Shown.IN_DETAILS, "This server waits for others before it can join.", ""),
-    LEASE_HELD(Topic.SERVERS, Severity.INFO, "Enough voters reach this server.", ""),
-    LEASE_LOST(Topic.SERVERS, Severity.WARNING, "Too few voters reach this server.", ""),
+    LEASE_HELD(Topic.SERVERS, Severity.INFO, "This server has a lease: a quorum reaches it.", ""),
+    LEASE_LOST(Topic.SERVERS, Severity.WARNING, "This server has lost its lease: no quorum reaches it.", ""),
     LEASE_ENDED(
             Topic.SERVERS, Severity.INFO, Shown.IN_DETAILS, "This server needs no lease, because it is not up.", ""),
-    ALL_RELEASED(Topic.SERVERS, Severity.WARNING, "This server releases all its data.", ""),
+    ALL_RELEASED(Topic.SERVERS, Severity.WARNING, "This server releases all its addresses and jobs.", ""),
     CLUSTER_LEFT(Topic.SERVERS, Severity.WARNING, "This server halts, or starts anew in another cluster.", ""),
     RECOVERY_ORDERED(Topic.SERVERS, Severity.WARNING, "An operator ran `flip recover`.", ""),
     RECOVERY_REFUSED(Topic.SERVERS, Severity.WARNING, "A recovery order was refused.", ""),
@@ -82,7 +83,7 @@ public enum EventCode {
     VIEW_INSTALLED(Topic.AGREEMENT, Severity.DEBUG, Shown.IN_DETAILS, "This server acts on a new view.", "epoch"),
     VIEW_CONFLICT(Topic.AGREEMENT, Severity.WARNING, "Two servers disagree on what was agreed.", "epoch"),
     VIEW_LAGGING(Topic.AGREEMENT, Severity.WARNING, "This server cannot act on what was agreed.", ""),
-    WITNESS_DECIDED(Topic.AGREEMENT, Severity.NOTICE, "One server of a pair decides alone.", "server"),
+    WITNESS_DECIDED(Topic.AGREEMENT, Severity.NOTICE, "One server of a pair has got the casting vote.", "server"),
     WITNESS_FAILED(Topic.AGREEMENT, Severity.WARNING, "The witness cannot be used.", ""),
     WITNESS_READY(Topic.AGREEMENT, Severity.NOTICE, "The witness can be used again.", ""),
     INCARNATION_STARTED(
@@ -99,15 +100,23 @@ public enum EventCode {
             "A health check, interface or driver of a server fails.",
             "server system fitness reason"),
     FENCE_ENDED(Topic.DATA, Severity.NOTICE, "The fence of a server is over.", "server system by"),
-    FENCE_TIMED_OUT(Topic.DATA, Severity.WARNING, "Data move although the fence did not succeed.", "server system"),
+    FENCE_TIMED_OUT(
+            Topic.DATA,
+            Severity.WARNING,
+            "An address or job moves although the fence did not succeed.",
+            "server system"),
     HANDOVER_TIMED_OUT(
-            Topic.DATA, Severity.WARNING, "Data are acquired although a server has not released them.", "system group"),
+            Topic.DATA,
+            Severity.WARNING,
+            "An address or job is acquired although a server has not released it.",
+            "system group"),
     DATUM_CONTESTED(Topic.DATA, Severity.WARNING, "Another host claims an address.", "system datum"),
     DATUM_MISPLACED(Topic.DATA, Severity.WARNING, "An address of another server is removed here.", "system datum"),
-    DATUM_LOST(Topic.DATA, Severity.WARNING, "A held datum has vanished from this host.", "system datum"),
+    DATUM_LOST(Topic.DATA, Severity.WARNING, "A held address or job has vanished from this host.", "system datum"),
     DATUM_FAILED(
-            Topic.DATA, Severity.WARNING, "A job, the check of a datum, or a new datum has failed.", "system datum"),
-    SETTINGS_ROLLED_BACK(Topic.DATA, Severity.WARNING, "Data go back to their former settings.", "system group"),
+            Topic.DATA, Severity.WARNING, "A job, a `check`, or a new entry of `data` has failed.", "system datum"),
+    SETTINGS_ROLLED_BACK(
+            Topic.DATA, Severity.WARNING, "An address or job goes back to its former settings.", "system group"),
     JOB_FINISHED(Topic.DATA, Severity.INFO, "A job has ended, and is not started again.", "system datum"),
 
     LEADER_ELECTED(
@@ -146,9 +155,10 @@ public enum EventCode {
     DRIVER_FAILED(Topic.PROGRAMS, Severity.ERROR, "A driver has ended, hangs or cannot start.", "driver"),
     DRIVER_LOCK_FAILED(
             Topic.PROGRAMS, Severity.WARNING, "The lock file of a driver is taken, or cannot be used.", "driver"),
-    DRIVER_LINGERS(Topic.PROGRAMS, Severity.WARNING, "A driver still releases data while the agent ends.", "pid"),
-    WATCH_FAILED(Topic.PROGRAMS, Severity.WARNING, "Claims of other hosts go unnoticed.", ""),
-    WATCH_RECOVERED(Topic.PROGRAMS, Severity.INFO, "Claims of other hosts are noticed again.", ""),
+    DRIVER_LINGERS(
+            Topic.PROGRAMS, Severity.WARNING, "A driver still releases addresses or jobs while the agent ends.", "pid"),
+    WATCH_FAILED(Topic.PROGRAMS, Severity.WARNING, "flip does not notice when another host uses an address.", ""),
+    WATCH_RECOVERED(Topic.PROGRAMS, Severity.INFO, "flip notices again when another host uses an address.", ""),
     PLUGIN_FAILED(Topic.PROGRAMS, Severity.ERROR, "A plugin has failed, or does not answer.", "plugin"),
     PLUGIN_RECOVERED(Topic.PROGRAMS, Severity.INFO, "A plugin answers in time again.", "plugin"),
 
@@ -187,7 +197,7 @@ public enum EventCode {
             Topic.AGENT,
             Severity.INFO,
             Shown.IN_DETAILS,
-            "More events about single data follow than the journal keeps.",
+            "More events about single addresses or jobs follow than the journal keeps.",
             "");
 
     /** Section of the reference. */

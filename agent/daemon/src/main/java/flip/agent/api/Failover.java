@@ -52,7 +52,7 @@ public record Failover(
         Objects.requireNonNull(advice, "advice");
         startedAt = Instant.parse(startedAt).toString();
         if (data.isEmpty()) {
-            throw new IllegalArgumentException("failover " + id + " names no datum");
+            throw new IllegalArgumentException("failover " + id + " names no address or job");
         }
         data = List.copyOf(data);
         from = List.copyOf(from);

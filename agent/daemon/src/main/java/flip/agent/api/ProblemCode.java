@@ -17,13 +17,13 @@ public enum ProblemCode {
     // Cluster.
     NO_QUORUM(
             Severity.CRITICAL,
-            "Start the missing voters, or repair the network. If they are lost for good, see `flip recover --help`."),
+            "Start the missing servers, or repair the network. In a pair, also check the witness. If a server is lost for good, see `flip recover --help`."),
     NO_CLUSTER(
             Severity.CRITICAL,
-            "Start the agent on every voter, with the same file. If all run, try `flip doctor`, and `flip status` on another server."),
+            "Start the agent on each server, with the same file. If all run, try `flip doctor`, and `flip status` on another server."),
     NODE_STALLED(
             Severity.CRITICAL,
-            "Check this host for overload or swapping, and ask another server. If it lasts, restart the agent."),
+            "Check this host for overload or swapping, and run `flip status` on another server. If it lasts, restart the agent."),
     NOT_JOINED(Severity.ERROR, "Wait a few seconds. If it lasts, run `flip doctor`."),
     OTHER_CLUSTER(
             Severity.ERROR,
@@ -32,12 +32,14 @@ public enum ProblemCode {
     ORDER_IN_FORCE(Severity.NOTICE, "End the order when it is no longer needed."),
 
     WITNESS_UNREACHED(
-            Severity.ERROR, "Repair the store, or the way to it. `flip doctor` on that server tries a claim."),
+            Severity.ERROR, "Repair the witness, or the network to it. `flip doctor` on that server tests it."),
     WITNESS_SPLIT(
             Severity.ERROR,
-            "Name the same store on both servers. If they do, `flip doctor` checks that it writes each name only once."),
-    WITNESS_SLOW(Severity.WARNING, "Use a nearer store, or raise ping_timeout."),
-    WITNESS_DECIDED(Severity.NOTICE, "That ends by itself when both servers reach each other."),
+            "Point both servers at the same witness. `flip doctor` checks that it never overwrites what it has stored."),
+    WITNESS_SLOW(Severity.WARNING, "Use a nearer witness, or raise ping_timeout."),
+    WITNESS_DECIDED(
+            Severity.NOTICE,
+            "That ends by itself when both servers reach each other. Until then, keep that server running."),
 
     // Servers.
     SERVER_DOWN(Severity.ERROR, "Start its agent. If that runs already, run `flip doctor` there."),
@@ -46,10 +48,12 @@ public enum ProblemCode {
             Severity.ERROR,
             "Look for a slow `down` or a full disk on that server, or a network that drops long packets."),
     SERVER_LEAVING(Severity.ERROR, "Wait for its `down` scripts. Its log shows which still run."),
-    NO_LEASE(Severity.ERROR, "Check that the server reaches a quorum of voters: run `flip doctor` there."),
+    NO_LEASE(
+            Severity.ERROR,
+            "Check that the server reaches the other servers, or the witness: run `flip doctor` there."),
     DATA_DIR_STALE(
             Severity.ERROR,
-            "See that no other machine runs as that server. Then stop its agent, empty its data_dir, and start it."),
+            "Make sure that no other machine runs as that server. Then stop its agent, empty its data_dir, and start it."),
     DISK_FAILED(Severity.ERROR, "Free space in data_dir, or repair its disk."),
     DISK_SLOW(Severity.ERROR, "Put data_dir on a faster or less busy disk."),
 
@@ -89,7 +93,7 @@ public enum ProblemCode {
     ADDRESS_UNROUTABLE(Severity.ERROR, "Give the interface an address of its own, or set `prefix`."),
     ADDRESS_IN_USE(Severity.NOTICE, "Start the other agents, and stop whatever has managed the address so far."),
     LISTEN_ADDRESS_LOST(
-            Severity.ERROR, "Restore it, or put the new `ip` in force with `flip apply` on another server."),
+            Severity.ERROR, "Restore the address, or put the new `ip` in force with `flip apply` on another server."),
     NO_CARRIER(Severity.ERROR, "Check the cable and the switch port."),
     LINK_SILENT(Severity.ERROR, "Check the switch ports, VLANs and firewalls of that network."),
     PATH_LOST(Severity.ERROR, "Check the cables, the switch and the firewall of that path."),
@@ -103,7 +107,7 @@ public enum ProblemCode {
     PROGRAM_MISSING(Severity.ERROR, "Install the program, or correct its permissions."),
     PROGRAM_UNLISTED(
             Severity.WARNING,
-            "Remove it from the cluster, wait until `down` has succeeded here, and then run `flip reload`."),
+            "Remove the program from the cluster's configuration, wait until `down` has succeeded here, and then run `flip reload`."),
     PLUGIN_FAILED(Severity.ERROR, "Repair or remove the plugin, and restart the agent."),
     WATCH_FAILED(Severity.WARNING, "Repair the cause. flip starts the watch again by itself."),
 
@@ -116,7 +120,7 @@ public enum ProblemCode {
     CONFIG_WARNING(Severity.WARNING, "Correct the file. `flip validate` shows the line."),
     CHANGE_LOST(
             Severity.WARNING,
-            "Make it again if you need it, and any change before it. The next `flip apply` ends this warning."),
+            "Repeat that change if you need it, and check the ones before it. The next `flip apply` ends this warning."),
     RESTART_NEEDED(Severity.ERROR, "Restart this agent."),
     KEY_MISSING(Severity.ERROR, "Compare the servers with `flip key list`, and check that data_dir can be written."),
     KEY_WEAK(Severity.ERROR, "Change to a key from `flip key generate`, and remove this one with `flip key remove`."),

@@ -8,23 +8,23 @@ import com.google.common.collect.ImmutableList;
  * @param kind store or gateway
  * @param name program of the store, or address of the gateway
  * @param state one of {@link #STATES}
- * @param winner server that decides alone; empty if none does
+ * @param winner server that has the casting vote; empty if none does
  * @param risk the weaker promise of a gateway, as a sentence; empty for a store
  */
 public record WitnessReport(String kind, String name, String state, String winner, String risk) {
-    /** Either server could go on without the other one. */
+    /** Either server could get the casting vote. */
     public static final String READY = "ready";
 
     /** The test of this generation has not ended on both servers. */
     public static final String UNTESTED = "untested";
 
-    /** A server has won the casting vote, or has yielded it. */
+    /** A server has the casting vote, or has yielded it. */
     public static final String DECIDED = "decided";
 
-    /** The test or the claim of a server fails. */
+    /** A server cannot use the witness. */
     public static final String UNREACHED = "unreached";
 
-    /** The two servers have read different winners. */
+    /** The two servers disagree on who has the casting vote. */
     public static final String SPLIT = "split";
 
     public static final ImmutableList<String> STATES = ImmutableList.of(READY, UNTESTED, DECIDED, UNREACHED, SPLIT);

@@ -59,7 +59,7 @@ public final class StoreTrial {
             Optional<String> failure = expect(
                     new WitnessAnswer.Stored(REQUEST_ID, FIRST_VALUE),
                     answer,
-                    program.get(0) + " does not keep the first claim, so both servers could win");
+                    program.get(0) + " does not keep the first claim, so both servers could get the casting vote");
             if (failure.isPresent()) {
                 return failure;
             }

@@ -20,14 +20,20 @@ enum Metric {
             "state"),
     SERVERS(Scope.CLUSTER, Type.GAUGE, "Servers by their agreed state: up, down, out or unknown.", "state"),
     SERVER_UP(Scope.CLUSTER, Type.GAUGE, "1 if the server is up by agreement.", "server"),
-    DATA(Scope.CLUSTER, Type.GAUGE, "Addresses, jobs or other data of the system.", "system"),
-    DATA_UNOWNED(Scope.CLUSTER, Type.GAUGE, "Data that are on no server.", "system"),
-    DATA_UNFIT(Scope.CLUSTER, Type.GAUGE, "Data that are held only by servers whose health checks fail.", "system"),
-    DATA_UNKNOWN(Scope.CLUSTER, Type.GAUGE, "Data that may be on no server, as without a quorum.", "system"),
+    DATA(Scope.CLUSTER, Type.GAUGE, "Addresses, jobs or other entries of the system.", "system"),
+    DATA_UNOWNED(Scope.CLUSTER, Type.GAUGE, "Addresses and jobs that are on no server.", "system"),
+    DATA_UNFIT(
+            Scope.CLUSTER,
+            Type.GAUGE,
+            "Addresses and jobs that are held only by servers whose health checks fail.",
+            "system"),
+    DATA_UNKNOWN(
+            Scope.CLUSTER, Type.GAUGE, "Addresses and jobs that may be on no server, as without a quorum.", "system"),
     DATUM_OWNER(
             Scope.CLUSTER,
             Type.GAUGE,
-            "1 for each server that is known to hold the datum. At most " + StatusMetrics.MAX_OWNERS + " series.",
+            "1 for each server that is known to hold the address or job. At most " + StatusMetrics.MAX_OWNERS
+                    + " series.",
             "system",
             "datum",
             "server"),
@@ -35,13 +41,13 @@ enum Metric {
     MOVES(
             Scope.CLUSTER,
             Type.COUNTER,
-            "Failovers and planned moves that have ended, as in flip events. One may have many data.",
+            "Failovers and planned moves that have ended, as in flip events. One may move many addresses or jobs.",
             "system",
             "cause"),
     UNOWNED_SECONDS(
             Scope.CLUSTER,
             Type.COUNTER,
-            "Time in which data were not served: the sum of the gaps of moves. It grows at the end of a move.",
+            "Time in which addresses or jobs were not served: the sum of the gaps of moves. It grows at the end of a move.",
             "system"),
     ORDERS(
             Scope.CLUSTER,
@@ -52,7 +58,7 @@ enum Metric {
     CONFIG_DRIFT(Scope.SERVER, Type.GAUGE, "1 if the file of this server differs from the configuration in force."),
     BUILD_INFO(Scope.SERVER, Type.GAUGE, "Always 1. The label is the version of flip.", "version"),
     SERVER_INFO(Scope.SERVER, Type.GAUGE, "Always 1. The label is the id of this server.", "server"),
-    DATA_HELD(Scope.SERVER, Type.GAUGE, "Data that this server holds.", "system"),
+    DATA_HELD(Scope.SERVER, Type.GAUGE, "Addresses and jobs that this server holds.", "system"),
     PRIMARY(
             Scope.SERVER,
             Type.GAUGE,

@@ -52,7 +52,7 @@ class WitnessTrialTest {
 
     @Test
     void aStoreThatOverwritesOrFailsDoesNot() throws IOException {
-        assertThat(failure("echo \"$2\"").orElseThrow()).contains("both servers could win");
+        assertThat(failure("echo \"$2\"").orElseThrow()).contains("both servers could get the casting vote");
         assertThat(failure("echo 'HTTP 403'; exit 1").orElseThrow()).contains("claim: HTTP 403");
     }
 

@@ -41,7 +41,7 @@ class StoreCheckTest {
 
     @Test
     void aStoreThatOverwritesOrFailsDoesNot() throws IOException {
-        assertThat(check("echo \"$2\"").toString()).contains("FAIL", "both servers could win");
+        assertThat(check("echo \"$2\"").toString()).contains("FAIL", "both servers could get the casting vote");
         assertThat(check("echo 'HTTP 403'; exit 1").toString()).contains("FAIL", "claim: HTTP 403");
     }
 

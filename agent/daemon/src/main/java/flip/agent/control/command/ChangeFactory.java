@@ -288,7 +288,7 @@ final class ChangeFactory {
             throw new RefusedChangeException("system "
                     + spec.name()
                     + " would run its scripts or job on two servers at once."
-                    + " To keep its data together, give it \"type\": \"singleton\", or put them into one \"group\"."
+                    + " To keep its entries together, give it \"type\": \"singleton\", or put them into one \"group\"."
                     + " To spread them, list them in \"data\". Edit the file, and run `flip apply`");
         }
     }

@@ -420,7 +420,9 @@ final class ProblemFinder {
         }
         if (!server.leased()) {
             return new Cause(
-                    "no_lease", owner + " has no lease", "Check that " + owner + " reaches a quorum of voters.");
+                    "no_lease",
+                    owner + " has no lease",
+                    "Check that " + owner + " reaches the other servers, or the witness.");
         }
         if (agent.isPaused()) {
             return new Cause("paused", "flip is paused", "Run `flip resume`.");
@@ -642,7 +644,7 @@ final class ProblemFinder {
                 stale.hasQuorum()
                         ? problem
                         : problem.withRemedy(
-                                "Keep that data_dir for now, and start the other voters. If they are lost for good, see `flip recover --help`."));
+                                "Keep that data_dir for now, and start the missing servers. If they are lost for good, see `flip recover --help`."));
     }
 
     private void addDriver(String name, DriverReport driver) {

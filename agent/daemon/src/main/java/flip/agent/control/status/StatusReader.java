@@ -75,7 +75,7 @@ public final class StatusReader {
         if (!lostChange.isEmpty()) {
             problems.add(Problem.of(
                     ProblemCode.CHANGE_LOST,
-                    "both servers went on alone, and a change is lost: " + TextSanitizer.printable(lostChange)));
+                    "both servers had the casting vote, and a change is lost: " + TextSanitizer.printable(lostChange)));
         }
         return StatusReportBuilder.report(
                 status,

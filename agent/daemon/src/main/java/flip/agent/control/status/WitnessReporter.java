@@ -69,7 +69,8 @@ final class WitnessReporter {
         List<Problem> problems = new ArrayList<>();
         if (witness.state() == State.SPLIT) {
             problems.add(Problem.of(
-                    ProblemCode.WITNESS_SPLIT, "the witness names another winner to each server, so it is not used"));
+                    ProblemCode.WITNESS_SPLIT,
+                    "the two servers disagree on who has the casting vote, so the witness is not used"));
         } else if (witness.state() == State.UNREACHED) {
             // The other server's test cannot end without this one's, so its mark tells nothing more.
             problems.add(unreached(status.self(), "cannot use the witness: " + witness.reason()));
@@ -83,7 +84,7 @@ final class WitnessReporter {
         }
         witness.winner()
                 .filter(it -> isReached(it) && status.reachedVoters() >= status.quorum())
-                .ifPresent(it -> problems.add(Problem.of(ProblemCode.WITNESS_DECIDED, it + " decides alone")
+                .ifPresent(it -> problems.add(Problem.of(ProblemCode.WITNESS_DECIDED, it + " has the casting vote")
                         .with("server", it)));
         return problems;
     }
@@ -93,19 +94,19 @@ final class WitnessReporter {
                         ProblemCode.WITNESS_SLOW,
                         "the witness needs %d ms to answer %s, which would lose its lease if the other server failed"
                                 .formatted(took.toMillis(), status.self()))
-                .withRemedy("Use a nearer store, or raise ping_timeout to %d."
+                .withRemedy("Use a nearer witness, or raise ping_timeout to %d."
                         .formatted(WitnessRequest.Claim.pingTimeoutFor(took).toMillis()))
                 .with("server", status.self());
     }
 
-    /** Says why the witness does not make up for the missing voter, if a win or a yield is the reason. */
+    /** Says why the witness does not make up for the missing voter, if the casting vote is the reason. */
     Optional<Problem> missingQuorum() {
         List<ServerId> others = status.view().voters().stream()
                 .filter(it -> !it.equals(status.self()))
                 .toList();
-        boolean cannotWin = witness.winner().filter(others::contains).isPresent()
+        boolean cannotGetVote = witness.winner().filter(others::contains).isPresent()
                 || witness.yielded().contains(status.self());
-        if (cannotWin && others.size() == 1 && isReachedOutsideOtherClusters(others.get(0))) {
+        if (cannotGetVote && others.size() == 1 && isReachedOutsideOtherClusters(others.get(0))) {
             return Optional.of(lostDisk(others.get(0)));
         }
         Optional<ServerId> peer = others.stream().filter(it -> !isReached(it)).findFirst();
@@ -116,7 +117,7 @@ final class WitnessReporter {
         }
         Optional<ServerId> winner = witness.winner().filter(it -> !isReached(it));
         if (winner.isPresent()) {
-            return winner.map(it -> noQuorum(it + " decides alone, and is not reached", it));
+            return winner.map(it -> noQuorum(it + " has the casting vote, and is not reached", it));
         }
         if (!witness.yielded().contains(status.self())) {
             return Optional.empty();

@@ -799,7 +799,7 @@ class StatusReportBuilderTest {
         witnessIs(WitnessStatus.State.READY, List.of(), List.of(SELF), OTHER);
 
         assertThat(report().health()).isEqualTo(Health.HEALTHY);
-        assertThat(report().warnings()).extracting(Problem::message).containsExactly("flip decides alone");
+        assertThat(report().warnings()).extracting(Problem::message).containsExactly("flip has the casting vote");
         assertThat(report().failuresTolerated()).isZero();
         assertThat(witnessState()).isEqualTo(WitnessReport.DECIDED);
     }
@@ -812,7 +812,7 @@ class StatusReportBuilderTest {
         witnessIs(WitnessStatus.State.READY, List.of(OTHER), List.of(OTHER));
         assertThat(tree()).isEqualTo("no_quorum server_suspected");
         assertThat(report().problems().get(0).line())
-                .contains("flip1 decides alone, and is not reached", "Start flip1");
+                .contains("flip1 has the casting vote, and is not reached", "Start flip1");
 
         witnessIs(WitnessStatus.State.READY, List.of(), List.of(), SELF);
         assertThat(report().problems().get(0).line()).contains("flip has yielded the casting vote to flip1");
