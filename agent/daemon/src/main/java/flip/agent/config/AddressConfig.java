@@ -9,6 +9,7 @@ import flip.agent.address.AnnounceOptions;
 import flip.agent.address.Route;
 import flip.agent.address.Rule;
 import flip.agent.address.VirtualMac;
+import flip.agent.config.json.CloseMatch;
 import flip.agent.config.json.Json;
 import flip.agent.config.json.ProblemText;
 import flip.agent.config.json.Problems;
@@ -39,7 +40,7 @@ public final class AddressConfig {
 
     private static final ConfigKeys ANNOUNCE = ConfigKeys.keys("announce", "per_second", "refresh", "to");
 
-    /** What becomes of the keys that flip's own tools do not know. */
+    /** Treatment of the keys that flip's own tools do not know. */
     enum OtherKeys {
         REFUSED,
         /** The script may be the user's own with the same name, as in nanopack/flip. */
@@ -99,12 +100,11 @@ public final class AddressConfig {
                 known.add(member);
                 continue;
             }
-            String suggestion = ProblemText.didYouMean(member.key(), CONFIG.known(), "");
-            if (!suggestion.isEmpty()) {
+            if (CloseMatch.of(member.key(), CONFIG.known()).isPresent()) {
                 problems.warning(
                         member.position(),
                         ProblemText.quoted(member.key()) + " has no effect on ip_up and ip_driver",
-                        suggestion);
+                        ProblemText.didYouMean(member.key(), CONFIG.known(), ""));
             } else if (otherKeys == OtherKeys.WARNED) {
                 problems.warning(
                         member.position(),
@@ -156,7 +156,7 @@ public final class AddressConfig {
 
     private static void checkAnnounce(JsonFields announce) {
         String remedy = "Write \"arp-cache\", an address, or an IPv4 network of /22 or smaller.";
-        announce.whole("per_second", 1, AnnounceOptions.MAX_PER_SECOND);
+        announce.integer("per_second", 1, AnnounceOptions.MAX_PER_SECOND);
         announce.duration("refresh", Duration.ofSeconds(1));
         for (Json item : announce.items("to", remedy)) {
             if (item.scalar().flatMap(AnnounceOptions.Target::parse).isEmpty()) {

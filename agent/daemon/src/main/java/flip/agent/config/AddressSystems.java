@@ -52,10 +52,13 @@ final class AddressSystems {
             Pattern.compile("\\d*\\.[\\d.]*|(\\p{XDigit}*:){2}[\\p{XDigit}:.]*(%.*)?");
 
     /** Most addresses for scripts. On two cores, three servers acquired 300 in five seconds, and 1,000 in minutes. */
-    private static final int MAX_BY_SCRIPT = 200;
+    private static final int MAX_SCRIPTED_ADDRESSES = 200;
 
     /** Processor time of one {@code ip_down}. On a busy host, 50 of them took 0.9 s. */
-    private static final Duration RELEASE_BY_SCRIPT = Duration.ofMillis(20);
+    private static final Duration SCRIPT_RELEASE_TIME = Duration.ofMillis(20);
+
+    /** Stands for all interfaces on which an address must be unique. No interface has this name. */
+    private static final String SHARED_LINK = "";
 
     private static final String USE_THE_DRIVER =
             "Write \"driver\": \"ip_driver\" in place of \"alive\" and \"down\". It moves"
@@ -82,10 +85,29 @@ final class AddressSystems {
     /**
      * Use of an address.
      *
-     * @param by the user, as a part of a sentence
-     * @param links networks on which the address is there; empty for all of them
+     * @param links on which the address must be unique; empty for all of them
      */
-    private record Use(String by, SourcePosition position, ImmutableSet<String> links) {}
+    private record Use(User by, SourcePosition position, ImmutableSet<String> links) {}
+
+    /** The part of the file that names an address. */
+    private sealed interface User {
+        /** Returns the words that follow "is" in an error. */
+        String description();
+    }
+
+    private record ServerIp(String server) implements User {
+        @Override
+        public String description() {
+            return "the ip of server " + server;
+        }
+    }
+
+    private record DataEntry(String system, String id) implements User {
+        @Override
+        public String description() {
+            return "the same address as " + ProblemText.quoted(id) + " of system " + system;
+        }
+    }
 
     AddressSystems(JsonFields file, ImmutableList<ServerEntry> servers) {
         this.root = file.object();
@@ -103,7 +125,7 @@ final class AddressSystems {
                     .flatMap(ip -> ip.scalar().flatMap(IpAddress::parse).stream())
                     .forEach(ip -> uses.put(
                             ip.inetAddress(),
-                            new Use("the ip of server " + server.key(), server.position(), ImmutableSet.of())));
+                            new Use(new ServerIp(server.key()), server.position(), ImmutableSet.of())));
         }
         Json.ObjectNode cluster = root.object("cluster");
         for (Json.Member system : cluster.object("system").members()) {
@@ -179,7 +201,7 @@ final class AddressSystems {
 
     /** Warns of more addresses than scripts can handle. */
     private void checkCount(Scripted it) {
-        if (it.addresses() > MAX_BY_SCRIPT) {
+        if (it.addresses() > MAX_SCRIPTED_ADDRESSES) {
             problems.warning(
                     it.position(),
                     it.addresses() + " addresses of system " + it.system() + " are too many for scripts",
@@ -199,7 +221,7 @@ final class AddressSystems {
                 continue;
             }
             released += each.addresses();
-            if (RELEASE_BY_SCRIPT.multipliedBy(released).compareTo(guard) > 0) {
+            if (SCRIPT_RELEASE_TIME.multipliedBy(released).compareTo(guard) > 0) {
                 problems.warning(
                         each.position(),
                         "scripts may not release %d addresses within the guard of %s: an address then has two owners"
@@ -237,8 +259,8 @@ final class AddressSystems {
 
     private void checkDatum(VirtualMacCheck.Item item, Json.TextNode datum, Map<ServerId, Json.ObjectNode> configs) {
         String system = item.system();
-        if (!NameSyntax.fault(datum.value()).isEmpty()) {
-            return; // It was reported already.
+        if (NameSyntax.fault(datum.value()).isPresent()) {
+            return; // DataReader has reported the name.
         }
         List<String> parts = Splitter.on('/').limit(2).splitToList(datum.value());
         String written = parts.get(0);
@@ -275,14 +297,14 @@ final class AddressSystems {
             }
         }
         macs.check(item, datum.value(), configs);
-        String by = "the same address as " + ProblemText.quoted(datum.value()) + " of system " + system;
-        checkOnlyUse(datum, address, new Use(by, datum.position(), links(address, values(configs, "interface"))));
+        User by = new DataEntry(system, datum.value());
+        checkUnique(datum, address, new Use(by, datum.position(), links(address, values(configs, "interface"))));
     }
 
     private void checkPrefix(Json.TextNode datum, InetAddress address, Set<String> prefixes) {
         int longest = Subnet.maxPrefix(address);
         for (String prefix : prefixes) {
-            if (address instanceof Inet4Address && isOfNetwork(address, prefix)) {
+            if (address instanceof Inet4Address && isNetworkOrBroadcast(address, prefix)) {
                 problems.error(
                         datum.position(),
                         InetAddresses.toAddrString(address)
@@ -302,7 +324,7 @@ final class AddressSystems {
     }
 
     /** Tells whether an IPv4 address is the first or the last one of its network. */
-    private static boolean isOfNetwork(InetAddress address, String prefix) {
+    private static boolean isNetworkOrBroadcast(InetAddress address, String prefix) {
         int length = Optional.ofNullable(Ints.tryParse(prefix)).orElse(Integer.SIZE);
         if (length < 1 || length > Integer.SIZE - 2) {
             return false;
@@ -311,14 +333,14 @@ final class AddressSystems {
         return host == 0 || host == -1 << length;
     }
 
-    private void checkOnlyUse(Json.TextNode datum, InetAddress address, Use use) {
+    private void checkUnique(Json.TextNode datum, InetAddress address, Use use) {
         for (Use other : uses.get(address)) {
             boolean everywhere = other.links.isEmpty();
-            boolean reported = other.by.equals(use.by);
+            boolean reported = other.by.equals(use.by); // DataReader reports an entry that is listed twice.
             if (!reported && (everywhere || !Collections.disjoint(other.links, use.links))) {
                 problems.duplicate(
                         datum.position(),
-                        ProblemText.quoted(datum.value()) + " is " + other.by,
+                        ProblemText.quoted(datum.value()) + " is " + other.by.description(),
                         "See line "
                                 + other.position.line()
                                 + ". Write an address that is used nowhere else in this file.");
@@ -341,21 +363,21 @@ final class AddressSystems {
                                 datum.position(),
                                 ProblemText.quoted(datum.value())
                                         + " is "
-                                        + other.by
+                                        + other.by.description()
                                         + ": two servers may answer for it on one network",
                                 "Linux answers for an IPv4 address on every interface. Write another address, or set arp_ignore to 1 on each server."));
     }
 
     /**
-     * Networks on which an address is there. A link-local address may be on each interface, and any address may be on a
-     * loopback beside the real one, as for a load balancer.
+     * Returns the links on which an address must be unique. A link-local address may be on each interface, and any
+     * address may be on a loopback beside the real one, as for a load balancer.
      */
     private static ImmutableSet<String> links(InetAddress address, Set<String> interfaces) {
         ImmutableSet.Builder<String> links = ImmutableSet.builder();
-        for (String place : interfaces) {
-            links.add(address.isLinkLocalAddress() || WatchedAddresses.isLoopback(place) ? place : "");
+        for (String name : interfaces) {
+            links.add(address.isLinkLocalAddress() || WatchedAddresses.isLoopback(name) ? name : SHARED_LINK);
         }
-        return interfaces.isEmpty() ? ImmutableSet.of("") : links.build();
+        return interfaces.isEmpty() ? ImmutableSet.of(SHARED_LINK) : links.build();
     }
 
     /** Values of a key in these configs. */

@@ -33,7 +33,7 @@ final class ClusterConfigReader {
     Optional<ClusterSpec> clusterSpec(ImmutableList<ServerEntry> servers, ServerId self) {
         Problems problems = file.problems();
         Optional<Timing> timing = TimingReader.read(file);
-        Optional<Long> version = file.whole("version", 0, ClusterConfig.MAX_VERSION);
+        Optional<Long> version = file.integer("version", 0, ClusterConfig.MAX_VERSION);
         Optional<Boolean> unused = file.flag("managed_by_file"); // Commands read it from the text.
         ImmutableSortedMap<String, SystemSpec> systems = file.object()
                 .find("cluster")
@@ -108,7 +108,7 @@ final class ClusterConfigReader {
             return Optional.empty();
         }
         long majority = voters / 2 + 1;
-        Optional<Long> given = file.whole("quorum", 1, Integer.MAX_VALUE);
+        Optional<Long> given = file.integer("quorum", 1, Integer.MAX_VALUE);
         long quorum = given.orElse(majority);
         if (quorum > voters) {
             file.refuse(

@@ -177,7 +177,7 @@ public final class ConfigEdit {
         return this;
     }
 
-    /** A {@code quorum} that only spells the majority out stays a majority. */
+    /** Removes a {@code quorum} that equals the majority, so that it follows the new number of voters. */
     private void followMajority() {
         if (root.has("quorum") && root.get("quorum").getAsLong() == countVoters() / 2 + 1) {
             root.remove("quorum");
@@ -206,14 +206,14 @@ public final class ConfigEdit {
     public ConfigEdit removeData(String system, List<String> ids) {
         JsonArray data = data(system);
         for (String id : ids) {
-            Predicate<JsonElement> isIt =
+            Predicate<JsonElement> hasId =
                     item -> new JsonPrimitive(id).equals(item instanceof JsonObject object ? object.get("id") : item);
             boolean found = false;
             for (JsonElement item : data) {
                 found |= item instanceof JsonObject object
-                        && list(object, "group").asList().removeIf(isIt);
+                        && list(object, "group").asList().removeIf(hasId);
             }
-            if (!found && !data.asList().removeIf(isIt)) {
+            if (!found && !data.asList().removeIf(hasId)) {
                 throw new RefusedChangeException("system " + system + " has no address or job " + id);
             }
         }

@@ -117,7 +117,7 @@ public final class ConfigurationFile {
         Optional<JsonFields> fields =
                 JsonParser.parse(problems).flatMap(root -> JsonFields.of(root, ConfigKeys.FILE, problems));
         if (fields.isEmpty()) {
-            return new ReadResult.Refused(problems.all(), FallbackPaths.usual(file));
+            return new ReadResult.Refused(problems.all(), FallbackPaths.defaults(file));
         }
         LocalSettingsReader.Own own = new LocalSettingsReader(fields.get(), file).read();
         Optional<Settings> settings = settings(fields.get(), own, file, self);
@@ -272,8 +272,8 @@ public final class ConfigurationFile {
             ClusterSpec clusterSpec,
             List<Problem> errors) {
         boolean alone = DefaultPaths.isAlone(clusterSpec, self);
-        Path usual = DefaultPaths.dataDir(FileAccess.folderOf(path), self, alone);
-        Path dataDir = own.dataDir().orElse(usual);
+        Path defaultDir = DefaultPaths.dataDir(FileAccess.folderOf(path), self, alone);
+        Path dataDir = own.dataDir().orElse(defaultDir);
         HostSecurityCheck safety = new HostSecurityCheck(file, path);
         safety.checkDataDir(dataDir);
         Path socket = own.adminSocket().orElseGet(() -> DefaultPaths.adminSocket(dataDir, self, alone));
@@ -320,6 +320,6 @@ public final class ConfigurationFile {
     private static ReadResult refused(Path file, String what, String remedy) {
         Problems problems = new Problems(file.toString(), "", false);
         problems.error(SourcePosition.WHOLE, what, remedy);
-        return new ReadResult.Refused(problems.all(), FallbackPaths.usual(file));
+        return new ReadResult.Refused(problems.all(), FallbackPaths.defaults(file));
     }
 }

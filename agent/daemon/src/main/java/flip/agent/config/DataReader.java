@@ -76,14 +76,14 @@ final class DataReader {
                         EXAMPLE);
             }
         }
-        return kind == SystemSpec.Kind.SINGLETON ? asOne(groups.build()) : groups.build();
+        return kind == SystemSpec.Kind.SINGLETON ? asSingleton(groups.build()) : groups.build();
     }
 
     private Optional<DataGroup> dataGroup(JsonFields fields) {
         ImmutableList<ServerId> preferred = preferred(fields);
         return fields.has("group")
                 ? group(fields, preferred)
-                : datum(fields, EXAMPLE, config).flatMap(datum -> single(datum, fields.place("id"), preferred));
+                : datum(fields, EXAMPLE, config).flatMap(datum -> single(datum, fields.position("id"), preferred));
     }
 
     private Optional<DataGroup> group(JsonFields fields, ImmutableList<ServerId> preferred) {
@@ -96,7 +96,7 @@ final class DataReader {
                             : "A replicated system is on each of its servers anyway.");
             return Optional.empty();
         }
-        ScriptConfig shared = within(config, fields);
+        ScriptConfig shared = merged(config, fields);
         ImmutableList.Builder<Datum> data = ImmutableList.builder();
         String example = "Write [\"192.168.0.1\", \"192.168.0.2\"].";
         for (Json item : fields.items("group", example)) {
@@ -114,13 +114,13 @@ final class DataReader {
             return Optional.empty();
         }
         String name = fields.text("id", "Write its name.").orElse(members.get(0).id());
-        SourcePosition position = fields.place(fields.has("id") ? "id" : "group");
+        SourcePosition position = fields.position(fields.has("id") ? "id" : "group");
         return isName(name, position) && isNewGroupName(name, position)
                 ? Optional.of(new DataGroup(name, members, preferred))
                 : Optional.empty();
     }
 
-    private ImmutableList<DataGroup> asOne(ImmutableList<DataGroup> groups) {
+    private ImmutableList<DataGroup> asSingleton(ImmutableList<DataGroup> groups) {
         if (groups.isEmpty()) {
             return groups;
         }
@@ -205,12 +205,12 @@ final class DataReader {
         return Optional.empty();
     }
 
-    private Optional<Datum> datum(JsonFields fields, String example, ScriptConfig above) {
+    private Optional<Datum> datum(JsonFields fields, String example, ScriptConfig inherited) {
         fields.require("id", example);
-        return fields.text("id", example).flatMap(id -> datum(id, fields.place("id"), within(above, fields)));
+        return fields.text("id", example).flatMap(id -> datum(id, fields.position("id"), merged(inherited, fields)));
     }
 
-    private Optional<Datum> datum(String id, SourcePosition position, ScriptConfig handed) {
+    private Optional<Datum> datum(String id, SourcePosition position, ScriptConfig scriptConfig) {
         if (!isName(id, position)) {
             return Optional.empty();
         }
@@ -222,21 +222,19 @@ final class DataReader {
                     "The first one is in line " + first.line() + ". Keep one of them.");
             return Optional.empty();
         }
-        return Optional.of(new Datum(id, handed.json(), handed.environment(), handed.fixedJson()));
+        return Optional.of(new Datum(id, scriptConfig.json(), scriptConfig.environment(), scriptConfig.fixedJson()));
     }
 
     private boolean isName(String name, SourcePosition position) {
-        String fault = NameSyntax.fault(name);
-        if (!fault.isEmpty()) {
-            problems.error(
-                    position, "the name of an address or job " + fault, "Scripts get it as their first argument.");
-        }
+        Optional<String> fault = NameSyntax.fault(name);
+        fault.ifPresent(it -> problems.error(
+                position, "the name of an address or job " + it, "Scripts get it as their first argument."));
         return fault.isEmpty();
     }
 
-    /** The config above, unless the datum or group has more. */
-    private ScriptConfig within(ScriptConfig above, JsonFields fields) {
+    /** Merges the own config of a datum or group into the one that it inherits. */
+    private ScriptConfig merged(ScriptConfig inherited, JsonFields fields) {
         Json.ObjectNode own = fields.object("config", "Write an object, such as {\"interface\": \"eth1\"}.");
-        return own.members().isEmpty() ? above : configs.apply(CanonicalJson.merged(above.merged(), own));
+        return own.members().isEmpty() ? inherited : configs.apply(CanonicalJson.merged(inherited.merged(), own));
     }
 }

@@ -76,7 +76,7 @@ public final class DefaultPaths {
     }
 
     static Path dataDir(Path folder, SystemDataDir system) {
-        return system.isTaken() ? system.path() : folder.resolve("data");
+        return system.isUsed() ? system.path() : folder.resolve("data");
     }
 
     static Path adminSocket(Path dataDir, ServerId self, boolean alone) {
@@ -105,18 +105,20 @@ public final class DefaultPaths {
         return new ScriptsDirs(
                 Stream.of(
                                 folder.resolve("scripts"),
-                                // Not resolveSibling: for the root folder, that is a relative path.
+                                // For the root folder, resolveSibling would return a relative path.
                                 folder.resolve("../scripts").normalize(),
                                 Path.of("/etc/flip/scripts"),
                                 shippedScripts())
-                        // Beside /etc/flip. Its scripts are the host's, and not meant for flip.
+                        // For /etc/flip, ../scripts is /etc/scripts, whose scripts are not meant for flip.
                         .filter(each -> !each.equals(Path.of("/etc/scripts")))
                         .distinct()
                         .collect(ImmutableList.toImmutableList()),
                 owners.build());
     }
 
-    /** An installed flip has them in its home, too, so that it also runs outside of {@code /usr}. */
+    /**
+     * Returns the folder of flip's own scripts. It follows flip's home, so that flip also runs outside {@code /usr}.
+     */
     private static Path shippedScripts() {
         return Optional.ofNullable(System.getProperty("flip.home"))
                 .map(home -> Path.of(home, "scripts"))

@@ -15,17 +15,17 @@ import java.util.Optional;
 public record FallbackPaths(Path folder, Optional<Path> dataDir, ScriptsDirs scriptsDirs) {
 
     /** Default paths of this file. */
-    static FallbackPaths usual(Path file) {
+    static FallbackPaths defaults(Path file) {
         return new FallbackPaths(FileAccess.folderOf(file), Optional.empty(), DefaultPaths.scriptsDirs(file));
     }
 
     /** Paths in the file, with defaults for those that are missing or wrong. */
     static FallbackPaths of(LocalSettingsReader.Own own, Path file) {
-        FallbackPaths usual = usual(file);
+        FallbackPaths defaults = defaults(file);
         return new FallbackPaths(
-                usual.folder,
+                defaults.folder,
                 own.dataDir(),
-                own.scriptsDirs().folders().isEmpty() ? usual.scriptsDirs : own.scriptsDirs());
+                own.scriptsDirs().folders().isEmpty() ? defaults.scriptsDirs : own.scriptsDirs());
     }
 
     /**
@@ -38,10 +38,10 @@ public record FallbackPaths(Path folder, Optional<Path> dataDir, ScriptsDirs scr
         if (dataDir.isPresent()) {
             return ImmutableList.of(dataDir.get());
         }
-        Path usual = service.orElseGet(() -> DefaultPaths.dataDir(folder));
+        Path defaults = service.orElseGet(() -> DefaultPaths.dataDir(folder));
         ImmutableList.Builder<Path> all = ImmutableList.builder();
-        all.add(usual);
-        id.ifPresent(one -> all.add(usual.resolve(DefaultPaths.fileName(one))));
+        all.add(defaults);
+        id.ifPresent(one -> all.add(defaults.resolve(DefaultPaths.fileName(one))));
         return all.build();
     }
 }

@@ -26,7 +26,7 @@ public record Guarantees(ImmutableList<String> sentences) {
     /** Maximum number of {@code down} scripts that an agent runs at a time. */
     public static final int MAX_PARALLEL_RELEASES = 1024;
 
-    /** The weaker promise of a gateway as witness, as a clause. It is the same wherever a user meets it. */
+    /** The weaker promise of a gateway as witness, as a clause. All commands use these words. */
     public static final String GATEWAY_RISK =
             "with a gateway as witness, an address can have two owners while both servers reach the gateway, but not each other";
 
@@ -112,7 +112,7 @@ public record Guarantees(ImmutableList<String> sentences) {
         if (!hasWitness(configuration)) {
             return List.of();
         }
-        // W2: the owner claims after L/2 of silence, and the standby after L.
+        // W2: the owner asks the witness after L/2 of silence, and the standby after L.
         Timing timing = configuration.timing();
         Duration spare = timing.pingTimeout().dividedBy(2);
         return List.of(
@@ -192,7 +192,7 @@ public record Guarantees(ImmutableList<String> sentences) {
                         + " also cut off, or its agent hangs: until the script succeeds");
     }
 
-    /** What holds for the steps after the first. {@link #owners} speaks only of the first. */
+    /** Guarantees of the steps after the first. {@link #owners} speaks only of the first. */
     private static List<String> laterSteps(SystemSpec spec, Timing timing) {
         List<String> lines = new ArrayList<>();
         boolean stops = spec.policy() == SystemSpec.NoQuorumPolicy.STOP;
@@ -237,7 +237,7 @@ public record Guarantees(ImmutableList<String> sentences) {
                 && ResourceAgentReader.kernelLeases(spec).equals(Set.of(true));
     }
 
-    /** When scripts release everything in time. They run side by side, up to a limit. */
+    /** States the condition under which scripts release everything in time. They run side by side, up to a limit. */
     private static String released(ClusterSpec clusterSpec) {
         Duration guard = clusterSpec.configuration().timing().guard();
         String afterAlive = Durations.spelled(guard.multipliedBy(3).dividedBy(4));
@@ -255,7 +255,7 @@ public record Guarantees(ImmutableList<String> sentences) {
                 + " if no alive script hangs";
     }
 
-    /** What servers send while nothing happens. */
+    /** Describes the traffic of an idle cluster. */
     private static List<String> traffic(ClusterConfig configuration) {
         int servers = configuration.roster().servers().size();
         int voters = configuration.roster().voters().size();

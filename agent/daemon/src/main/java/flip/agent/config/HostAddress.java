@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 public final class HostAddress {
     private HostAddress() {}
 
-    /** Whether an interface of this host has the address. A name is never looked up, and never is one. */
+    /** Whether an interface of this host has the address. The result is false for a name, which is not looked up. */
     public static boolean isOfThisHost(String address) {
         Optional<IpAddress> literal = IpAddress.parse(address);
         if (literal.isEmpty()) {
@@ -38,11 +38,11 @@ public final class HostAddress {
     /**
      * Tells why a datum cannot be held on an interface of this host. Empty if it can, or if there is no such interface.
      */
-    public static Optional<String> whyNotUsable(String datum, String place) {
+    public static Optional<String> whyNotUsable(String datum, String interfaceName) {
         return IpAddress.ofDatum(datum)
                 .map(IpAddress::inetAddress)
-                .filter(broadcastAddresses(place)::contains)
-                .map(it -> isBroadcast(it, place));
+                .filter(broadcastAddresses(interfaceName)::contains)
+                .map(it -> broadcastReason(it, interfaceName));
     }
 
     /** The same for each address of these systems that this server may get. */
@@ -52,26 +52,27 @@ public final class HostAddress {
 
     /** Maps each such address to its reason. */
     static ImmutableMap<DatumName, String> unusable(Collection<SystemSpec> systems, ServerId self) {
-        Map<String, Set<InetAddress>> byPlace = new HashMap<>();
+        Map<String, Set<InetAddress>> byInterface = new HashMap<>();
         return WatchedAddresses.of(
                         systems.stream().filter(WatchedAddresses::isBuiltIn).toList(), self)
                 .stream()
                 .filter(WatchedAddresses.Watched::ours)
-                .filter(it -> byPlace.computeIfAbsent(it.place(), HostAddress::broadcastAddresses)
+                .filter(it -> byInterface
+                        .computeIfAbsent(it.interfaceName(), HostAddress::broadcastAddresses)
                         .contains(it.address()))
                 .collect(ImmutableMap.toImmutableMap(
-                        WatchedAddresses.Watched::name, it -> isBroadcast(it.address(), it.place())));
+                        WatchedAddresses.Watched::name, it -> broadcastReason(it.address(), it.interfaceName())));
     }
 
-    private static String isBroadcast(InetAddress address, String place) {
+    private static String broadcastReason(InetAddress address, String interfaceName) {
         return "%s is the broadcast address of the network on %s: write another one"
-                .formatted(address.getHostAddress(), place);
+                .formatted(address.getHostAddress(), interfaceName);
     }
 
-    /** Linux takes the last address of each IPv4 network for that, unless the network has only two (RFC 3021). */
-    private static Set<InetAddress> broadcastAddresses(String place) {
+    /** The last address of each IPv4 network is its broadcast address, unless the network has only two (RFC 3021). */
+    private static Set<InetAddress> broadcastAddresses(String interfaceName) {
         try {
-            return Optional.ofNullable(NetworkInterface.getByName(place)).stream()
+            return Optional.ofNullable(NetworkInterface.getByName(interfaceName)).stream()
                     .flatMap(it -> it.getInterfaceAddresses().stream())
                     .filter(it ->
                             it.getAddress() instanceof Inet4Address && it.getNetworkPrefixLength() < Integer.SIZE - 1)

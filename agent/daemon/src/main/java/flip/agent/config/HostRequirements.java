@@ -22,8 +22,8 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
- * Finds the steps, checks, jobs and hooks that cannot work on this host. Only commands ask: an agent starts all the
- * same, and is unfit.
+ * Finds the steps, checks, jobs and hooks that cannot work on this host. Only commands use this class. An agent starts
+ * despite such a fault, and is unfit.
  */
 public final class HostRequirements {
     private HostRequirements() {}

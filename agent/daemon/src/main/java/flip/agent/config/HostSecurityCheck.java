@@ -23,7 +23,7 @@ final class HostSecurityCheck {
         this.path = path;
     }
 
-    /** A user can leave a file that belongs to root, and no later check could tell. */
+    /** Reports an open data_dir. A user could put a file of root there, which no later check would notice. */
     void checkDataDir(Path dataDir) {
         checkPath(
                 "data_dir",
@@ -35,8 +35,8 @@ final class HostSecurityCheck {
         checkPath("key_file", keyFile, "");
     }
 
-    private SourcePosition place(String key) {
-        return file.has(key) ? file.place(key) : SourcePosition.WHOLE;
+    private SourcePosition position(String key) {
+        return file.has(key) ? file.position(key) : SourcePosition.WHOLE;
     }
 
     /** Reports a way for other users to change the file or folder that a key names. */
@@ -44,7 +44,7 @@ final class HostSecurityCheck {
         FileAccess.findUnsafePart(named, path)
                 .ifPresent(open -> file.problems()
                         .unsafe(
-                                place(key),
+                                position(key),
                                 "other users can change " + named + " through " + open,
                                 "Run `" + open.remedy() + "`." + advice));
     }
@@ -54,7 +54,7 @@ final class HostSecurityCheck {
         FileAccess.findUnsafePart(FileAccess.folderOf(socket), path)
                 .ifPresent(open -> file.problems()
                         .unsafe(
-                                place(key),
+                                position(key),
                                 "other users can replace the " + kind + " socket through " + open,
                                 "Use a folder that only the agent may write, such as "
                                         + usualFolder

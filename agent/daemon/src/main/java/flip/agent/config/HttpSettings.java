@@ -45,7 +45,7 @@ public record HttpSettings(
         }
         return new HttpSettings(
                 ip.or(() -> IpAddress.parse(DEFAULT_IP)).orElseThrow(),
-                http.whole("port", 1, 65_535).map(Long::intValue).orElse(DEFAULT_PORT),
+                http.integer("port", 1, 65_535).map(Long::intValue).orElse(DEFAULT_PORT),
                 tokenFile,
                 readTokenFile,
                 http.object()
@@ -68,7 +68,7 @@ public record HttpSettings(
                         && (ip.inetAddress().isAnyLocalAddress() || it.hosts().contains(ip.toString())))) {
             file.problems()
                     .ineffective(
-                            file.place("admin"),
+                            file.position("admin"),
                             "admin.http has the port " + port + ", on which the servers talk to each other",
                             "Take another one, such as " + DEFAULT_PORT + ".");
         }

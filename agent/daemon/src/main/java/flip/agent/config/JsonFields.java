@@ -50,13 +50,13 @@ final class JsonFields {
     }
 
     /** Position of a key's value, or of the object if the key is missing. */
-    SourcePosition place(String key) {
+    SourcePosition position(String key) {
         return object.find(key).map(Json::position).orElse(object.position());
     }
 
     /** Reports an error at the value of a key, or at the object if the key is missing. */
     void refuse(String key, String what, String remedy) {
-        problems.error(place(key), what, remedy);
+        problems.error(position(key), what, remedy);
     }
 
     /** Adds a problem if a key is missing, whatever its type. */
@@ -84,17 +84,17 @@ final class JsonFields {
         return read(key, value -> value.as(Json.BooleanNode.class).map(Json.BooleanNode::value), "true or false", "");
     }
 
-    Optional<Long> whole(String key, long least, long most) {
+    Optional<Long> integer(String key, long min, long max) {
         return read(
                 key,
                 value -> value.as(Json.NumberNode.class)
-                        .flatMap(number -> whole(number.spelling()))
-                        .filter(found -> found >= least && found <= most),
-                "a whole number from " + least + " to " + most,
+                        .flatMap(number -> integer(number.spelling()))
+                        .filter(found -> found >= min && found <= max),
+                "a whole number from " + min + " to " + max,
                 "");
     }
 
-    private static Optional<Long> whole(String spelling) {
+    private static Optional<Long> integer(String spelling) {
         if (spelling.length() > MAX_INTEGER_LENGTH || spelling.indexOf('.') >= 0) {
             return Optional.empty();
         }
@@ -102,14 +102,14 @@ final class JsonFields {
         return found.bitLength() < Long.SIZE ? Optional.of(found.longValue()) : Optional.empty();
     }
 
-    Optional<Duration> duration(String key, Duration least) {
+    Optional<Duration> duration(String key, Duration min) {
         Optional<Duration> duration = read(
                 key,
                 Durations::of,
                 "a duration of whole milliseconds, at most " + DurationSyntax.MAX_DURATION.toDays() + " days",
                 Durations.REMEDY);
-        if (duration.isPresent() && duration.get().compareTo(least) < 0) {
-            return read(key, value -> Optional.empty(), "at least " + Durations.spelled(least), "");
+        if (duration.isPresent() && duration.get().compareTo(min) < 0) {
+            return read(key, value -> Optional.empty(), "at least " + Durations.spelled(min), "");
         }
         return duration;
     }
@@ -137,14 +137,14 @@ final class JsonFields {
                         .orElse(""));
     }
 
-    /** Value of a key, as a function reads it. Reports what is right if that finds nothing. */
-    private <T> Optional<T> read(String key, Function<Json, Optional<T>> type, String right, String remedy) {
+    /** Value of a key, as a function reads it. If the function finds nothing, the error names the expected value. */
+    private <T> Optional<T> read(String key, Function<Json, Optional<T>> type, String expected, String remedy) {
         Optional<Json> value = object.find(key);
         Optional<T> read = value.flatMap(type);
         if (value.isPresent() && read.isEmpty()) {
             boolean isSecret = key.equals("key") || key.equals("keys");
             String found = isSecret ? "" : ", not " + ProblemText.shown(value.get());
-            refuse(key, key + " must be " + right + found, remedy);
+            refuse(key, key + " must be " + expected + found, remedy);
         }
         return read;
     }

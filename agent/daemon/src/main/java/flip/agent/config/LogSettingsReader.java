@@ -125,7 +125,7 @@ final class LogSettingsReader {
         host.flatMap(HostSyntax::fault).ifPresent(fault -> refuse(log, fault, remedy, "host"));
         return new RemoteHost(
                 host.orElse(""),
-                log.whole("port", 1, 65_535).orElse(DEFAULT_PORT).intValue(),
+                log.integer("port", 1, 65_535).orElse(DEFAULT_PORT).intValue(),
                 log.choice("protocol", PROTOCOLS).orElse(Protocol.UDP));
     }
 

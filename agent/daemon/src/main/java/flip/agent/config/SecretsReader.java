@@ -52,7 +52,7 @@ final class SecretsReader {
         if (key.equals("key_file")) {
             return file.path(key, FileAccess.folderOf(path)).flatMap(this::fromFile);
         }
-        return key.equals("key") ? file.text(key, REMEDY).map(text -> checked(text, file.place(key))) : several();
+        return key.equals("key") ? file.text(key, REMEDY).map(text -> checked(text, file.position(key))) : several();
     }
 
     /** Reports a file through which other users could learn the key, or choose it. */
@@ -61,7 +61,7 @@ final class SecretsReader {
                 .filter(it -> it.isWrittenByOthers() || (hasKey && it.isReadByOthers()))
                 .ifPresent(open -> file.problems()
                         .unsafe(
-                                file.place(key),
+                                file.position(key),
                                 "other users can " + (open.isWrittenByOthers() ? "change " : "read the key in ") + open,
                                 "Run `chmod 600 " + ShellQuoting.quoted(which) + "`."));
     }
@@ -98,7 +98,7 @@ final class SecretsReader {
             try {
                 String key = SharedSecrets.read(keyFile);
                 checkAccess(keyFile, "key_file", true);
-                return Optional.of(checked(key, file.place("key_file")));
+                return Optional.of(checked(key, file.position("key_file")));
             } catch (IOException e) {
                 fault = String.valueOf(e.getMessage());
             }

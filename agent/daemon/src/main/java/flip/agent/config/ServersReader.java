@@ -30,7 +30,10 @@ final class ServersReader {
     private static final String BY_SYSTEM = "Write it by system: {\"ip\": {\"interface\": \"eth1\"}}.";
 
     /** Port that stands in for a wrong one, so that the rest can still be checked. */
-    private static final long ANY_PORT = 1;
+    private static final long PLACEHOLDER_PORT = 1;
+
+    /** Hosts that stand in for a wrong {@code ip}, for the same reason. */
+    private static final ImmutableList<String> PLACEHOLDER_HOSTS = ImmutableList.of("");
 
     private static final long MAX_WEIGHT = 1000;
 
@@ -82,7 +85,10 @@ final class ServersReader {
 
     private Optional<ServerId> id(Json.Member member) {
         if (member.key().startsWith("-")) { // A fence would take its argument for an option.
-            problems.error(member.position(), "a server's id " + NameSyntax.fault(member.key()), "Rename it.");
+            problems.error(
+                    member.position(),
+                    "a server's id " + NameSyntax.fault(member.key()).orElseThrow(),
+                    "Rename it.");
             return Optional.empty();
         }
         try {
@@ -97,19 +103,19 @@ final class ServersReader {
         fields.require("ip", "Write the address or name at which the others reach this server.");
         fields.require("port", "Write its UDP and TCP port, 1 to 65535. flip's usual port is 2200.");
         ImmutableList<String> hosts = hosts(fields);
-        Optional<Long> port = fields.whole("port", 1, 65535);
+        Optional<Long> port = fields.integer("port", 1, 65535);
         if (port.isPresent()) {
-            hosts.forEach(host -> checkOnlyOne(id, host, port.get(), fields.place("port")));
+            hosts.forEach(host -> checkUniqueEndpoint(id, host, port.get(), fields.position("port")));
         }
         Server server = new Server(
                 id,
-                hosts.isEmpty() ? ImmutableList.of("") : hosts,
-                port.orElse(ANY_PORT).intValue(),
-                fields.whole("priority", 0, Server.LAST - 1L)
+                hosts.isEmpty() ? PLACEHOLDER_HOSTS : hosts,
+                port.orElse(PLACEHOLDER_PORT).intValue(),
+                fields.integer("priority", 0, Server.LAST - 1L)
                         .orElse((long) Server.LAST)
                         .intValue(),
                 fields.flag("voter").orElse(true));
-        int weight = fields.whole("weight", 1, MAX_WEIGHT).orElse(1L).intValue();
+        int weight = fields.integer("weight", 1, MAX_WEIGHT).orElse(1L).intValue();
         return new ServerEntry(server, weight, systems(fields), overrides(fields));
     }
 
@@ -161,7 +167,7 @@ final class ServersReader {
         return ImmutableList.copyOf(addresses.values());
     }
 
-    private void checkOnlyOne(ServerId id, String ip, long port, SourcePosition position) {
+    private void checkUniqueEndpoint(ServerId id, String ip, long port, SourcePosition position) {
         String endpoint = HostSyntax.canonical(ip) + " port " + port;
         SourcePosition first = endpoints.putIfAbsent(endpoint, position);
         if (first != null) {

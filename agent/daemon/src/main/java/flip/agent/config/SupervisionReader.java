@@ -41,27 +41,27 @@ final class SupervisionReader {
         if (kind == SystemSpec.Kind.REPLICATE && !failback().equals(FailbackPolicy.IMMEDIATE)) {
             fields.refuse("failback", "nothing moves in a replicated system, so nothing returns", "Remove it.");
         }
-        Supervision usual = Supervision.NONE;
+        Supervision defaults = Supervision.NONE;
         Supervision written = new Supervision(
                 health(),
                 fields.choice("when_all_fail", ImmutableMap.of("keep", false, "release", true))
                         .orElse(false),
                 failback(),
                 program(fields, "check"),
-                fields.duration("check_interval", MIN_DURATION).orElse(usual.checkInterval()),
+                fields.duration("check_interval", MIN_DURATION).orElse(defaults.checkInterval()),
                 program(fields, "run"),
                 fields.choice(
                                 "restart",
                                 ImmutableMap.of("always", "always", "on-failure", "on-failure", "never", "never"))
-                        .orElse(usual.restart()),
+                        .orElse(defaults.restart()),
                 program(fields, "change"),
                 program(fields, "notify"),
                 fence(),
-                fields.duration("fence_timeout", MIN_DURATION).orElse(usual.fenceTimeout()),
+                fields.duration("fence_timeout", MIN_DURATION).orElse(defaults.fenceTimeout()),
                 Optional.empty(),
                 scriptTimeout(),
                 user(fields, List.of("alive", "check", "run")),
-                fields.flag("ping_check").orElse(usual.pingCheck()));
+                fields.flag("ping_check").orElse(defaults.pingCheck()));
         return follow(kind).map(written::following).orElse(written);
     }
 
@@ -69,7 +69,7 @@ final class SupervisionReader {
         if (fields.has("script_timeout") && !fields.has("alive")) {
             fields.problems()
                     .ineffective(
-                            fields.place("script_timeout"),
+                            fields.position("script_timeout"),
                             "script_timeout is only for \"alive\" and \"down\"",
                             "Remove it, or write \"timeout\".");
         }
@@ -192,11 +192,11 @@ final class SupervisionReader {
                 check.flag("exists").orElse(true),
                 interval,
                 timeout,
-                check.whole("rise", 1, 1000).orElse(2L).intValue(),
-                check.whole("fall", 1, 1000).orElse(3L).intValue(),
+                check.integer("rise", 1, 1000).orElse(2L).intValue(),
+                check.integer("fall", 1, 1000).orElse(3L).intValue(),
                 failure(check),
                 role(check),
-                check.whole("penalty", 1, HealthCheck.MAX_PENALTY).orElse(0L).intValue(),
+                check.integer("penalty", 1, HealthCheck.MAX_PENALTY).orElse(0L).intValue(),
                 HttpOptionsReader.read(check),
                 user(check, List.of("command"))));
     }

@@ -16,7 +16,7 @@ record SystemDataDir(Path path, FileSystemProbe system) {
 
     /** Questions about a folder. */
     interface FileSystemProbe {
-        boolean isThere(Path folder);
+        boolean exists(Path folder);
 
         boolean isWritable(Path folder);
 
@@ -31,13 +31,12 @@ record SystemDataDir(Path path, FileSystemProbe system) {
     }
 
     /**
-     * Tells whether this server uses the folder. That is also so while the folder cannot be written, for instance on a
-     * file system that became read-only after an error. The server then does not start. With another folder it would be
-     * another server, and would find that out after the repair.
+     * Tells whether this server uses the folder. A read-only folder counts, too, and the server then does not start.
+     * With another folder, the server would get a new identity, and lose it again after the repair.
      */
-    boolean isTaken() {
+    boolean isUsed() {
         Path there = path;
-        while (!system.isThere(there) && there.getParent() != null) {
+        while (!system.exists(there) && there.getParent() != null) {
             there = there.getParent();
         }
         return system.isWritable(there) || system.isReadOnly(there) || (there.equals(path) && system.isOurs(there));
@@ -45,7 +44,7 @@ record SystemDataDir(Path path, FileSystemProbe system) {
 
     private record OfHost() implements FileSystemProbe {
         @Override
-        public boolean isThere(Path folder) {
+        public boolean exists(Path folder) {
             return Files.exists(folder);
         }
 

@@ -19,6 +19,7 @@ import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Reads {@code cluster.system}, as it is for one server. */
@@ -44,8 +45,8 @@ final class SystemsReader {
     private static final long MAX_PARALLEL = 1024;
 
     /**
-     * Default of {@code parallel} for a driver. That carries out all requests of a moment together. But to make them
-     * takes the agent time, in which it answers no ping.
+     * Default of {@code parallel} for a driver, which handles many requests together. The limit is for the agent: it
+     * answers no ping while it builds the requests.
      */
     private static final long PARALLEL_REQUESTS = 128;
 
@@ -101,10 +102,8 @@ final class SystemsReader {
     }
 
     private boolean isName(Json.Member member) {
-        String fault = NameSyntax.fault(member.key());
-        if (!fault.isEmpty()) {
-            problems.error(member.position(), "a system's name " + fault, "Rename it.");
-        }
+        Optional<String> fault = NameSyntax.fault(member.key());
+        fault.ifPresent(it -> problems.error(member.position(), "a system's name " + it, "Rename it."));
         return fault.isEmpty();
     }
 
@@ -164,11 +163,11 @@ final class SystemsReader {
                 policy,
                 fields.choice("conflict", CONFLICTS).orElse(SystemSpec.Conflict.YIELD),
                 fields.duration("timeout", MIN_DURATION).orElse(Duration.ofSeconds(10)),
-                fields.whole("retries", 0, 1000).orElse(3L).intValue(),
+                fields.integer("retries", 0, 1000).orElse(3L).intValue(),
                 fields.duration("retry_delay", MIN_DURATION).orElse(Duration.ofSeconds(1)),
                 fields.duration("failure_timeout", Duration.ZERO).orElse(Duration.ofSeconds(60)),
                 fields.duration("handover_timeout", Duration.ZERO).orElse(handoverTimeout),
-                fields.whole("parallel", 1, MAX_PARALLEL)
+                fields.integer("parallel", 1, MAX_PARALLEL)
                         .orElse(agentReader.isDriver() && !agentReader.hasScripts() ? PARALLEL_REQUESTS : 8L)
                         .intValue(),
                 supervision);

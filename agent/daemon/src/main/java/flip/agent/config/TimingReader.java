@@ -52,7 +52,7 @@ public final class TimingReader {
                 .orElseGet(() -> timeout.map(it -> Comparators.max(it.dividedBy(4), shortestGuard))
                         .orElse(profile.guard()));
         Duration mature = file.duration("mature", Duration.ZERO).orElse(profile.mature());
-        int pings = file.whole("ping_per_interval", 0, Roster.MAX_SERVERS)
+        int pings = file.integer("ping_per_interval", 0, Roster.MAX_SERVERS)
                 .orElse((long) profile.pingPerInterval())
                 .intValue();
         return checked(interval, timeout.orElse(profile.pingTimeout()), guard, mature, pings, file);

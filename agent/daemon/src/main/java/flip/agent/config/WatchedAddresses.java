@@ -36,12 +36,12 @@ public final class WatchedAddresses {
 
     private WatchedAddresses() {}
 
-    /** Tells whether a datum is such an address. */
+    /** Tells whether a datum is an address that the watch observes. */
     public static boolean isWatched(SystemSpec.Kind kind, String datum, Map<String, String> environment) {
-        @Nullable String place = environment.get(INTERFACE);
+        @Nullable String interfaceName = environment.get(INTERFACE);
         return kind != SystemSpec.Kind.REPLICATE
-                && place != null
-                && !isLoopback(place)
+                && interfaceName != null
+                && !isLoopback(interfaceName)
                 && IpAddress.ofDatum(datum).isPresent();
     }
 
@@ -49,8 +49,8 @@ public final class WatchedAddresses {
      * Address on an interface.
      *
      * @param name the datum
-     * @param group name of the group that it moves with; empty if each server has all data
-     * @param place name of the interface
+     * @param group name of the group that it moves with
+     * @param interfaceName name of the interface
      * @param ours whether this server may get it
      * @param routed whether routes come with it
      * @param mac the virtual MAC, on whose link the address is held
@@ -59,7 +59,7 @@ public final class WatchedAddresses {
     public record Watched(
             DatumName name,
             String group,
-            String place,
+            String interfaceName,
             InetAddress address,
             boolean ours,
             boolean routed,
@@ -72,8 +72,9 @@ public final class WatchedAddresses {
     }
 
     /**
-     * All such addresses that the tools of flip hold. A script of the user's own may make the interface itself. There
-     * are none if several servers share a host: each would take the addresses of the others for misplaced.
+     * Returns the watched addresses that flip's own scripts or driver hold. A user's script may make the interface
+     * itself, so its addresses are left out. The result is empty if several servers share a host, because each would
+     * take the others' addresses for misplaced.
      */
     public static ImmutableSet<Watched> all(ClusterSpec clusterSpec, ServerId self) {
         if (!DefaultPaths.isAlone(clusterSpec, self)) {
@@ -86,21 +87,22 @@ public final class WatchedAddresses {
                 self);
     }
 
-    /** All such addresses of some systems, whichever program holds them. */
+    /** The watched addresses of some systems, whichever program holds them. */
     public static ImmutableSet<Watched> of(Collection<SystemSpec> systems, ServerId self) {
         ImmutableSet.Builder<Watched> all = ImmutableSet.builder();
         for (SystemSpec spec : systems) {
             boolean ours = spec.servers().contains(self);
             for (DataGroup group : spec.groups()) {
-                String together = spec.kind() == SystemSpec.Kind.REPLICATE ? "" : group.name();
+
                 for (Datum datum : Iterables.filter(group.data(), it -> isWatched(spec, it))) {
-                    String place = String.valueOf(datum.environment().get(INTERFACE));
+                    String interfaceName = String.valueOf(datum.environment().get(INTERFACE));
                     InetAddress address = address(datum);
                     DatumName name = new DatumName(spec.name(), datum.id());
                     boolean routed = datum.environment().containsKey(ROUTES);
                     Optional<VirtualMac> mac =
                             Optional.ofNullable(datum.environment().get(MAC)).flatMap(VirtualMac::parse);
-                    all.add(new Watched(name, together, place, address, ours, routed, mac, datum.configJson()));
+                    all.add(new Watched(
+                            name, group.name(), interfaceName, address, ours, routed, mac, datum.configJson()));
                 }
             }
         }
@@ -122,7 +124,7 @@ public final class WatchedAddresses {
         return config.toString();
     }
 
-    /** Names of all such data that yield to another host. */
+    /** Names of the watched addresses that yield to another host. */
     public static ImmutableSet<DatumName> yielding(ClusterSpec clusterSpec) {
         return clusterSpec.systems().values().stream()
                 .filter(spec -> spec.conflict() == SystemSpec.Conflict.YIELD)
@@ -133,15 +135,15 @@ public final class WatchedAddresses {
     }
 
     /** Tells whether an interface is one without other hosts. */
-    static boolean isLoopback(String place) {
-        return LOOPBACKS.contains(place);
+    static boolean isLoopback(String interfaceName) {
+        return LOOPBACKS.contains(interfaceName);
     }
 
     private static InetAddress address(Datum datum) {
         return IpAddress.ofDatum(datum.id()).orElseThrow().inetAddress();
     }
 
-    /** Such addresses among the data of a system. */
+    /** The watched addresses of a system. */
     public static ImmutableSet<InetAddress> of(SystemSpec spec) {
         return data(spec).stream()
                 .filter(datum -> isWatched(spec, datum))
@@ -169,14 +171,14 @@ public final class WatchedAddresses {
         return interfaces;
     }
 
-    /** Tells whether this server carries a system with such an address. */
+    /** Tells whether this server carries a system with a watched address. */
     public static boolean isAnyOf(ClusterSpec clusterSpec, ServerId self) {
         return clusterSpec.systems().values().stream()
                 .filter(spec -> spec.servers().contains(self))
                 .anyMatch(spec -> data(spec).stream().anyMatch(datum -> isWatched(spec, datum)));
     }
 
-    /** Tells whether all data of a system are such addresses. */
+    /** Tells whether all data of a system are watched addresses. */
     static boolean isAll(SystemSpec spec) {
         return data(spec).stream().allMatch(datum -> isWatched(spec, datum));
     }

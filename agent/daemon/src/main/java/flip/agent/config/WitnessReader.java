@@ -45,7 +45,7 @@ final class WitnessReader {
                 .orElse(Witness.NONE);
     }
 
-    /** Refuses a heartbeat so long that an ordinary pause would lead to a claim (W2). */
+    /** Refuses a heartbeat so long that an ordinary pause would make a server ask for the casting vote (W2). */
     void checkHeartbeat(Timing timing) {
         Duration shortestTimeout = timing.gossipInterval().multipliedBy(3);
         if (file.has("witness") && shortestTimeout.compareTo(timing.pingTimeout()) > 0) {
@@ -162,7 +162,7 @@ final class WitnessReader {
                                                 .formatted(key),
                                         USE_A_STORE));
             }
-            // All that keeps a second owner away here is the end of a lease.
+            // With a gateway, only the end of a lease prevents a second owner.
             if (spec.policy() == SystemSpec.NoQuorumPolicy.FREEZE && spec.kind() != SystemSpec.Kind.REPLICATE) {
                 witness.refuse(
                         "gateway",

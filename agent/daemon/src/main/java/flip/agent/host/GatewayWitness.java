@@ -69,13 +69,13 @@ public final class GatewayWitness {
         return addresses.stream()
                 .filter(it -> address instanceof Inet6Address && address.isLinkLocalAddress())
                 .findFirst()
-                .map(it -> new IpAddress(address, it.place()))
+                .map(it -> new IpAddress(address, it.interfaceName()))
                 .orElse(gateway);
     }
 
     /**
-     * Takes addresses from each share in turn, those of the peer first. The own shares count too, because a peer that
-     * has won takes them.
+     * Takes addresses from each share in turn, those of the peer first. The own shares count too, because a peer with
+     * the casting vote takes them.
      */
     List<GatewayProbe.Target> sample(Predicate<DatumName> isOfPeer) {
         Multiset<Share> seen = HashMultiset.create();
@@ -89,7 +89,7 @@ public final class GatewayWitness {
                         .thenComparing(it -> !it.share().isOfPeer()))
                 .limit(MAX_SAMPLE_SIZE)
                 .map(Ranked::address)
-                .map(it -> new GatewayProbe.Target(it.place(), it.address(), !it.ours()))
+                .map(it -> new GatewayProbe.Target(it.interfaceName(), it.address(), !it.ours()))
                 .toList();
     }
 }

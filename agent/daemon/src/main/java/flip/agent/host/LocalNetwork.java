@@ -72,9 +72,9 @@ final class LocalNetwork {
                 .toList();
         ImmutableMap.Builder<String, String> names = ImmutableMap.builder();
         configured.stream()
-                .map(Watched::place)
+                .map(Watched::interfaceName)
                 .distinct()
-                .forEach(place -> Interfaces.primaryName(place).ifPresent(main -> names.put(place, main)));
+                .forEach(name -> Interfaces.primaryName(name).ifPresent(main -> names.put(name, main)));
         mainNames = names.buildOrThrow();
     }
 
@@ -90,7 +90,7 @@ final class LocalNetwork {
         if (!configured.isEmpty()) {
             for (NetworkInterface each : NetworkInterface.networkInterfaces().toList()) {
                 devices.put(each.getName(), each);
-                each.inetAddresses().forEach(it -> here.put(each.getName(), plain(it)));
+                each.inetAddresses().forEach(it -> here.put(each.getName(), withoutScope(it)));
             }
         }
         List<InetAddress> paths = clusterSpec.configuration().roster().find(self).filter(Server::isMultihomed).stream()
@@ -101,7 +101,7 @@ final class LocalNetwork {
     }
 
     /** The address without the scope, as in %eth0, that Java appends. */
-    private static InetAddress plain(InetAddress address) {
+    private static InetAddress withoutScope(InetAddress address) {
         try {
             return InetAddress.getByAddress(address.getAddress());
         } catch (UnknownHostException e) {
@@ -122,11 +122,11 @@ final class LocalNetwork {
 
     private Stream<Watched> here() {
         return configured.stream()
-                .filter(each -> places(each).anyMatch(it -> addresses.containsEntry(it, each.address())));
+                .filter(each -> releaseInterfaces(each).anyMatch(it -> addresses.containsEntry(it, each.address())));
     }
 
     /** Interfaces from which a release removes the address. */
-    private Stream<String> places(Watched each) {
+    private Stream<String> releaseInterfaces(Watched each) {
         return Stream.concat(Stream.of(main(each)), each.macLink().stream());
     }
 
@@ -139,7 +139,7 @@ final class LocalNetwork {
     }
 
     private String main(Watched each) {
-        return mainNames.getOrDefault(each.place(), each.place());
+        return mainNames.getOrDefault(each.interfaceName(), each.interfaceName());
     }
 
     /**
@@ -215,8 +215,8 @@ final class LocalNetwork {
             if (!each.ours()) {
                 continue;
             }
-            if (!mainNames.containsKey(each.place())) {
-                defects.add(new Defect(system, Kind.NO_INTERFACE, lack("interface", each)));
+            if (!mainNames.containsKey(each.interfaceName())) {
+                defects.add(new Defect(system, Kind.NO_INTERFACE, missing("interface", each)));
                 continue;
             }
             if (!routes.computeIfAbsent(
@@ -224,11 +224,11 @@ final class LocalNetwork {
                 defects.add(new Defect(
                         system,
                         Kind.NO_ROUTE,
-                        lack("address or route of its own on interface", each),
+                        missing("address or route of its own on interface", each),
                         main(each) + (isIpv4(each.address()) ? " IPv4" : " IPv6")));
             }
             if (!carriers.computeIfAbsent(main(each), Interfaces::hasCarrier)) {
-                defects.add(new Defect(system, Kind.NO_CARRIER, lack("carrier on interface", each)));
+                defects.add(new Defect(system, Kind.NO_CARRIER, missing("carrier on interface", each)));
             } else {
                 disconnected.remove(system);
             }
@@ -242,7 +242,7 @@ final class LocalNetwork {
         // An interface that is lost is a defect of its own, and takes the routes with it.
         Map<String, Boolean> carriers = new HashMap<>();
         List<Watched> usable = configured.stream()
-                .filter(it -> it.ours() && isIpv4(it.address()) && mainNames.containsKey(it.place()))
+                .filter(it -> it.ours() && isIpv4(it.address()) && mainNames.containsKey(it.interfaceName()))
                 .toList();
         Set<String> routed = usable.stream()
                 .filter(it -> it.routed() && carriers.computeIfAbsent(main(it), Interfaces::hasCarrier))
@@ -290,8 +290,8 @@ final class LocalNetwork {
         return networks;
     }
 
-    private static String lack(String what, Watched each) {
-        return "this host has no " + what + " " + each.place();
+    private static String missing(String what, Watched each) {
+        return "this host has no " + what + " " + each.interfaceName();
     }
 
     /** Whether no interface towards the other servers has a carrier. */
@@ -299,18 +299,19 @@ final class LocalNetwork {
         return !own.isEmpty() && own.stream().noneMatch(Interfaces::hasCarrier);
     }
 
-    /** Sentences about addresses that are here, and do not work as they should. */
+    /** Problems of the addresses that are here, and do not work as they should. */
     ImmutableList<Problem> problems(Set<DatumName> outdated) {
         ImmutableSetMultimap<InetAddress, String> expected = configured.stream()
-                .collect(ImmutableSetMultimap.flatteningToImmutableSetMultimap(Watched::address, this::places));
+                .collect(ImmutableSetMultimap.flatteningToImmutableSetMultimap(
+                        Watched::address, this::releaseInterfaces));
         ImmutableList.Builder<Problem> problems = ImmutableList.builder();
         for (Watched each : configured) {
             Sets.difference(addresses.inverse().get(each.address()), expected.get(each.address())).stream()
                     // An address with former settings may be on its former interface.
-                    .filter(name -> isHeard(each, name) && !outdated.contains(each.name()))
+                    .filter(name -> isAnswered(each, name) && !outdated.contains(each.name()))
                     .forEach(name -> problems.add(stray(each, name)));
         }
-        // One for each interface and version of IP: the others would say the same.
+        // One problem for each interface and version of IP is enough: further ones would say the same.
         Map<String, Watched> first = new TreeMap<>();
         here().filter(each -> each.ours() && !isRouted(each))
                 .forEach(each -> first.putIfAbsent(main(each) + isIpv4(each.address()), each));
@@ -318,7 +319,7 @@ final class LocalNetwork {
             boolean ipv4 = isIpv4(each.address());
             if (needsRoute(main(each), ipv4) && !Interfaces.hasRoute(main(each), ipv4)) {
                 String reason = "%s may answer nobody, because no route leads out of interface %s"
-                        .formatted(each.name(), each.place());
+                        .formatted(each.name(), each.interfaceName());
                 problems.add(Problem.of(ProblemCode.ADDRESS_UNROUTABLE, reason).withDatum(each.name()));
             }
         }
@@ -330,7 +331,7 @@ final class LocalNetwork {
      * Whether other hosts get an answer for an address that is on that interface. Load balancers have addresses on lo
      * on purpose, and nobody answers for them.
      */
-    private boolean isHeard(Watched each, String name) {
+    private boolean isAnswered(Watched each, String name) {
         return Interfaces.answersArp(name) || (isIpv4(each.address()) && Interfaces.answersForOthers(main(each)));
     }
 

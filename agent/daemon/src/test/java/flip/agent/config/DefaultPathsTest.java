@@ -18,7 +18,7 @@ class DefaultPathsTest {
     private record Given(Set<Path> folders, boolean isWritable, boolean isReadOnly, boolean areOurs)
             implements FileSystemProbe {
         @Override
-        public boolean isThere(Path folder) {
+        public boolean exists(Path folder) {
             return folders.stream().anyMatch(there -> there.startsWith(folder));
         }
 
@@ -70,8 +70,8 @@ class DefaultPathsTest {
 
     @Test
     void theFileSystemOfTheHostIsUsed(@TempDir Path folder) {
-        assertThat(new SystemDataDir(folder.resolve("not").resolve("there")).isTaken())
+        assertThat(new SystemDataDir(folder.resolve("not").resolve("there")).isUsed())
                 .isTrue();
-        assertThat(new SystemDataDir(Path.of("/proc/self")).isTaken()).isTrue();
+        assertThat(new SystemDataDir(Path.of("/proc/self")).isUsed()).isTrue();
     }
 }

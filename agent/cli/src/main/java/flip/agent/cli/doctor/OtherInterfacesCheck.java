@@ -41,7 +41,7 @@ final class OtherInterfacesCheck {
     }
 
     private static Stream<String> placesOf(Watched address) {
-        return Stream.concat(Stream.of(address.place()), address.macLink().stream());
+        return Stream.concat(Stream.of(address.interfaceName()), address.macLink().stream());
     }
 
     private static boolean isName(String place, NetworkInterface card) {

@@ -188,7 +188,7 @@ class ImportCommandTest {
                         read.settings().clusterSpec().systems().values(),
                         read.settings().self())
                 .stream()
-                .map(WatchedAddresses.Watched::place)
+                .map(WatchedAddresses.Watched::interfaceName)
                 .toList();
     }
 

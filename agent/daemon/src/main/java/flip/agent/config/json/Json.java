@@ -20,7 +20,10 @@ public sealed interface Json {
         if (this instanceof TextNode text) {
             return Optional.of(text.value());
         }
-        return this instanceof NumberNode || this instanceof BooleanNode ? Optional.of(kind()) : Optional.empty();
+        if (this instanceof NumberNode number) {
+            return Optional.of(number.spelling());
+        }
+        return this instanceof BooleanNode flag ? Optional.of(String.valueOf(flag.value())) : Optional.empty();
     }
 
     /** Object. No key is in it twice. */

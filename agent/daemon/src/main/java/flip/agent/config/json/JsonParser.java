@@ -60,10 +60,10 @@ public final class JsonParser {
 
     /** Parses a text. Empty, with a problem, when it is not JSON. */
     public static Optional<Json> parse(Problems problems) {
-        return new JsonParser(problems).whole();
+        return new JsonParser(problems).document();
     }
 
-    private Optional<Json> whole() {
+    private Optional<Json> document() {
         try {
             mark();
             Json value = value("$");
@@ -75,7 +75,9 @@ public final class JsonParser {
             return Optional.of(value);
         } catch (LimitExceededException e) {
             problems.error(
-                    source.place(skipped(), path), String.valueOf(e.getMessage()), "No configuration needs that much.");
+                    source.position(nextTokenOffset(), path),
+                    String.valueOf(e.getMessage()),
+                    "No configuration needs that much.");
             return Optional.empty();
         } catch (IOException e) {
             SyntaxError.report(problems, reached, path, e);
@@ -88,45 +90,45 @@ public final class JsonParser {
         if (++values > MAX_VALUES) {
             throw new LimitExceededException("the file has more than " + MAX_VALUES + " values");
         }
-        SourcePosition place = source.place(skipped(), at);
+        SourcePosition position = source.position(nextTokenOffset(), at);
         return switch (reader.peek()) {
-            case BEGIN_OBJECT -> members(at, place);
-            case BEGIN_ARRAY -> items(at, place);
-            case STRING -> new Json.TextNode(place, reader.nextString());
-            case NUMBER -> number(place, reader.nextString());
-            case BOOLEAN -> new Json.BooleanNode(place, reader.nextBoolean());
+            case BEGIN_OBJECT -> members(at, position);
+            case BEGIN_ARRAY -> items(at, position);
+            case STRING -> new Json.TextNode(position, reader.nextString());
+            case NUMBER -> number(position, reader.nextString());
+            case BOOLEAN -> new Json.BooleanNode(position, reader.nextBoolean());
             case NULL -> {
                 reader.nextNull();
-                yield new Json.NullNode(place);
+                yield new Json.NullNode(position);
             }
             case END_ARRAY, END_OBJECT, NAME, END_DOCUMENT ->
                 throw new AssertionError("a strict reader gave no value at " + reader);
         };
     }
 
-    private Json members(String at, SourcePosition place) throws IOException {
+    private Json members(String at, SourcePosition position) throws IOException {
         ImmutableList.Builder<Json.Member> members = ImmutableList.builder();
         TreeMap<String, SourcePosition> seen = new TreeMap<>();
         reader.beginObject();
         mark();
         while (reader.hasNext()) {
-            SourcePosition start = source.place(skipped(), at);
+            SourcePosition start = source.position(nextTokenOffset(), at);
             String key = reader.nextName();
             if (key.length() > MAX_KEY_LENGTH) {
                 throw new LimitExceededException("a key may have at most " + MAX_KEY_LENGTH + " characters");
             }
             // After a stray brace, a secret stands in the place of a name.
             String shown = BELOW_SECRET.matcher(at).lookingAt() ? "***" : key;
-            SourcePosition keyPlace =
+            SourcePosition keyPosition =
                     new SourcePosition(start.line(), start.column(), SourcePosition.member(at, shown));
             mark();
-            Json value = value(keyPlace.path());
-            SourcePosition first = seen.putIfAbsent(key, keyPlace);
+            Json value = value(keyPosition.path());
+            SourcePosition first = seen.putIfAbsent(key, keyPosition);
             if (first == null) {
-                members.add(new Json.Member(key, keyPlace, value));
+                members.add(new Json.Member(key, keyPosition, value));
             } else {
                 problems.duplicate(
-                        keyPlace,
+                        keyPosition,
                         "\"" + key + "\" is given twice",
                         "The first one is in line " + first.line() + ". Keep one of them.");
             }
@@ -134,10 +136,10 @@ public final class JsonParser {
             mark();
         }
         reader.endObject();
-        return new Json.ObjectNode(place, members.build());
+        return new Json.ObjectNode(position, members.build());
     }
 
-    private Json items(String at, SourcePosition place) throws IOException {
+    private Json items(String at, SourcePosition position) throws IOException {
         ImmutableList.Builder<Json> items = ImmutableList.builder();
         reader.beginArray();
         mark();
@@ -147,18 +149,18 @@ public final class JsonParser {
             mark();
         }
         reader.endArray();
-        return new Json.ArrayNode(place, items.build());
+        return new Json.ArrayNode(position, items.build());
     }
 
-    private Json number(SourcePosition place, String spelling) {
+    private Json number(SourcePosition position, String spelling) {
         if (spelling.length() <= MAX_NUMBER_LENGTH
                 && !LONG_EXPONENT.matcher(spelling).find()) {
             BigDecimal value = new BigDecimal(spelling);
             BigDecimal plain = value.signum() == 0 ? BigDecimal.ZERO : value.stripTrailingZeros();
-            return new Json.NumberNode(place, plain.toPlainString());
+            return new Json.NumberNode(position, plain.toPlainString());
         }
-        problems.error(place, "this number is too long", "No key needs such a number.");
-        return new Json.NumberNode(place, "0");
+        problems.error(position, "this number is too long", "No key needs such a number.");
+        return new Json.NumberNode(position, "0");
     }
 
     /** Notes where the last token ended. Must come before the reader looks at the next one. */
@@ -171,7 +173,7 @@ public final class JsonParser {
     }
 
     /** Position of the next token. */
-    private int skipped() {
+    private int nextTokenOffset() {
         String text = source.text();
         int at = reached;
         while (at < text.length() && " \t\r\n,:".indexOf(text.charAt(at)) >= 0) {

@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * Problem in a configuration: what is wrong, where, and what would be right.
@@ -11,8 +12,7 @@ import java.util.Locale;
  * @param severity whether the file can still be used
  * @param file its name
  * @param position in the file
- * @param excerpt the line of the file, or as much of it as fits a terminal
- * @param caret index of the character in the excerpt to point at; -1 without an excerpt
+ * @param excerpt empty for a problem of the whole file
  * @param what is wrong
  * @param remedy what would be right; empty if that is obvious
  * @param remedyCitesLine whether the remedy names another line of the file
@@ -21,8 +21,7 @@ public record Problem(
         Severity severity,
         String file,
         SourcePosition position,
-        String excerpt,
-        int caret,
+        Optional<Excerpt> excerpt,
         String what,
         String remedy,
         boolean remedyCitesLine) {
@@ -33,6 +32,13 @@ public record Problem(
         UNSAFE,
         WARNING
     }
+
+    /**
+     * A line of the file, or as much of it as fits a terminal.
+     *
+     * @param caret index of the character to point at
+     */
+    public record Excerpt(String text, int caret) {}
 
     /** Keeps both texts on one line, and without keys, whatever characters the file has. */
     public Problem {
@@ -55,7 +61,7 @@ public record Problem(
 
     /** The same problem, where it stops nothing. */
     public Problem asWarning() {
-        return new Problem(Severity.WARNING, file, position, excerpt, caret, what, remedy, remedyCitesLine);
+        return new Problem(Severity.WARNING, file, position, excerpt, what, remedy, remedyCitesLine);
     }
 
     /** Text on one line, for a log. */
@@ -74,12 +80,16 @@ public record Problem(
     public String report() {
         StringBuilder text = new StringBuilder(word()).append(": ").append(what).append('\n');
         text.append("  --> ").append(at()).append("  ").append(position.path()).append('\n');
-        if (caret >= 0) {
+        if (excerpt.isPresent()) {
             String number = String.valueOf(position.line());
-            text.append(' ').append(number).append(" | ").append(excerpt).append('\n');
+            text.append(' ')
+                    .append(number)
+                    .append(" | ")
+                    .append(excerpt.get().text())
+                    .append('\n');
             text.append(" ".repeat(number.length() + 1))
                     .append(" | ")
-                    .append(" ".repeat(caret))
+                    .append(" ".repeat(excerpt.get().caret()))
                     .append("^\n");
         }
         if (!remedy.isEmpty()) {
@@ -89,7 +99,7 @@ public record Problem(
     }
 
     private String at() {
-        return position.line() == 0 ? file : file + ":" + position.line() + ":" + position.column();
+        return position.isWhole() ? file : file + ":" + position.line() + ":" + position.column();
     }
 
     private String word() {

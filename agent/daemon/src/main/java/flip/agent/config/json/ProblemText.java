@@ -14,7 +14,7 @@ public final class ProblemText {
         return value instanceof Json.TextNode text ? quoted(text.value()) : value.kind();
     }
 
-    /** Quotes the beginning of a text. Keys are hidden first: a part of one is not recognised. */
+    /** Quotes the beginning of a text. Secrets are masked first, because the mask does not recognise a part of one. */
     public static String quoted(String whole) {
         String text = SecretMask.without(whole);
         return "\"" + (text.length() > MAX_LENGTH ? text.substring(0, MAX_LENGTH) + "..." : text) + "\"";

@@ -25,7 +25,7 @@ final class SecretMask {
     /** A value whose opening quote is missing. */
     private static final Pattern BARE = Pattern.compile("[^\"'{,}\\r\\n]{1,200}");
 
-    /** What follows the end of a text. A quote before anything else is a stray one within it. */
+    /** Characters that follow a closing quote. Any other quote is a stray one within the text. */
     private static final Pattern AFTER_TEXT = Pattern.compile("[ \\t]{0,100}(?:[,}\\]\\r\\n]|$)");
 
     private SecretMask() {}

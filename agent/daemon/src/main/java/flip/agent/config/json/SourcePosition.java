@@ -47,6 +47,11 @@ public record SourcePosition(int line, int column, String path) implements Compa
         return path.length() > MAX_PATH_LENGTH ? path.substring(0, MAX_PATH_LENGTH) + MORE : path;
     }
 
+    /** Returns whether this is {@link #WHOLE}, which has no line. */
+    boolean isWhole() {
+        return line == 0;
+    }
+
     @Override
     public int compareTo(SourcePosition other) {
         int byLine = Integer.compare(line, other.line);

@@ -3,6 +3,7 @@ package flip.agent.config.json;
 import com.google.common.base.Suppliers;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -39,31 +40,26 @@ final class SourceText {
         return Math.min(lineStarts[line - 1] + column - 1, text.length());
     }
 
-    SourcePosition place(int offset, String path) {
+    SourcePosition position(int offset, String path) {
         int found = Arrays.binarySearch(lineStarts, offset);
         int line = found >= 0 ? found : -found - 2;
         return new SourcePosition(line + 1, offset - lineStarts[line] + 1, path);
     }
 
     Problem problem(Problem.Severity severity, SourcePosition position, String what, String remedy, boolean citesLine) {
-        if (position.line() == 0) {
-            return new Problem(severity, name, position, "", -1, what, remedy, citesLine);
-        }
+        Optional<Problem.Excerpt> excerpt = position.isWhole() ? Optional.empty() : Optional.of(excerpt(position));
+        return new Problem(severity, name, position, excerpt, what, remedy, citesLine);
+    }
+
+    private Problem.Excerpt excerpt(SourcePosition position) {
         int start = lineStarts[position.line() - 1];
         int at = start + position.column() - 1;
         int end = position.line() < lineStarts.length ? lineStarts[position.line()] : text.length();
         // If the file is one long line, only the part around the position is shown.
         int from = end - start <= MAX_EXCERPT_LENGTH ? start : Math.max(start, at - MAX_EXCERPT_LENGTH / 2);
         int to = Math.min(end, from + MAX_EXCERPT_LENGTH);
-        return new Problem(
-                severity,
-                name,
-                position,
-                shown(from, to).stripTrailing(),
-                shown(from, at).length(),
-                what,
-                remedy,
-                citesLine);
+        return new Problem.Excerpt(
+                shown(from, to).stripTrailing(), shown(from, at).length());
     }
 
     private String shown(int from, int to) {

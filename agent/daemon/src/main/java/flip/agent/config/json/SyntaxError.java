@@ -29,17 +29,17 @@ final class SyntaxError {
                 problems.error(SourcePosition.WHOLE, "the file is empty", "Write one JSON object: { ... }.");
             } else {
                 problems.error(
-                        source.place(text.stripTrailing().length(), path),
+                        source.position(text.stripTrailing().length(), path),
                         "the text ends in the middle",
                         "A {, [ or \" is never closed.");
             }
             return;
         }
         char first = text.charAt(token);
-        SourcePosition position = source.place(token, path);
+        SourcePosition position = source.position(token, path);
         if (separated && (first == '}' || first == ']' || first == ',')) {
             problems.error(
-                    source.place(at, path),
+                    source.position(at, path),
                     "there is nothing after this " + separator,
                     "Remove it, or write what is missing.");
         } else {

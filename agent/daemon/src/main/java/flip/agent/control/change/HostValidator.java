@@ -148,7 +148,7 @@ public record HostValidator(
     private ImmutableSet<String> unknownInterfaces(ClusterSpec of) {
         return WatchedAddresses.all(of, self()).stream()
                 .filter(WatchedAddresses.Watched::ours)
-                .map(WatchedAddresses.Watched::place)
+                .map(WatchedAddresses.Watched::interfaceName)
                 .distinct()
                 .filter(place -> Interfaces.primaryName(place).isEmpty())
                 .collect(ImmutableSet.toImmutableSet());
