@@ -47,7 +47,7 @@ class Connection {
   add(participant) {
     this.#enter(participant);
     if (this.#participants.size === 1) {
-      // Later, so that a listener that restarts its candidate cannot reconnect within a disconnect.
+      // The connect waits for the next tick, so that a listener that restarts its candidate cannot reconnect within a disconnect.
       this.#connectAt = -Infinity;
       this.#scheduleTick();
     }

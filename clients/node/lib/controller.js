@@ -76,7 +76,7 @@ class Candidate extends Watcher {
     return this[PARTICIPANT]?.isSelected() ?? false;
   }
 
-  /** Never another leader's token: with that, a deposed leader would pass the fencing check. */
+  /** Returns only this candidate's own token. With its successor's, a deposed leader would pass the fencing check. */
   token() {
     return this[PARTICIPANT]?.token() ?? null;
   }

@@ -124,7 +124,7 @@ class Participant {
     this.#waitReason = null;
     this.#lock?.renew(ping);
     this.#select();
-    // Not in `changed`: at that point, the winner does not know yet that it has won.
+    // The callbacks do not run in `changed`, where a new leader does not know yet that it leads.
     for (const callback of this.leader ? this.#startCallbacks.splice(0) : []) {
       this.#callUnlessStopped(callback, []);
     }
@@ -133,7 +133,7 @@ class Participant {
     }
   }
 
-  /** Emits a new reason for waiting, unless it leads. Returns false if nobody listens to that. */
+  /** Emits a new reason for waiting, unless this candidate leads. Returns false if the event has no listener. */
   waits(reason, message) {
     if (this.isStopped || this.#isWorking() || reason === this.#waitReason) {
       return true;

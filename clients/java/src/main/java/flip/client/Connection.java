@@ -34,10 +34,13 @@ final class Connection {
     private static final Duration RECONNECT_DELAY = Duration.ofMillis(250);
     private static final Duration REJOIN_DELAY = Duration.ofSeconds(1);
 
-    /** Time between a leader's tries to connect, or to get a permit that was refused. Its last permit runs out. */
+    /**
+     * Time between a leader's tries to connect, or to get a refused permit. It is short, because the last permit is
+     * running out.
+     */
     private static final Duration LEADER_RETRY_DELAY = Duration.ofMillis(50);
 
-    /** Age up to which a permit shows that the agent knows the present leaders. It is four pings. */
+    /** Age up to which a permit shows that the agent knows the present leaders. That time is four ping periods. */
     private static final Duration MAX_CONTACT_AGE = Duration.ofSeconds(1);
 
     /** Ends a socket on purpose. After one leader's grace, the agent refuses permits to all elections of its socket. */

@@ -54,7 +54,7 @@ public final class Election implements AutoCloseable {
     private static final Supplier<Timestamp> SYSTEM_CLOCK = Timestamp::now;
     private static final Executor CALLBACKS = Executors.newCachedThreadPool(CallbackThread::new);
 
-    /** Its monitor guards all mutable fields. It holds the monitor when it calls this class. */
+    /** The connection's monitor guards all mutable fields. The connection holds it when it calls this class. */
     final Connection connection;
 
     private final ElectionOptions options;
@@ -75,7 +75,7 @@ public final class Election implements AutoCloseable {
     /** The start of the lock's last permit, until that ends. */
     private @Nullable Timestamp permittedAt;
 
-    /** From the end of the lead until the lock is gone. */
+    /** True from the end of the lead until the lock is gone. */
     private boolean stopping;
 
     /** When the agent first asked for the present lock. */
@@ -95,13 +95,13 @@ public final class Election implements AutoCloseable {
 
     private boolean closed;
 
-    /** From the call of {@code selected} until {@code deselected} has returned. */
+    /** True from the call of {@code selected} until {@code deselected} has returned. */
     private boolean working;
 
     /** The thread that is in {@code selected}, until it is interrupted. */
     private @Nullable Thread worker;
 
-    /** From a failure of {@code selected} until {@code deselected} has returned. */
+    /** True from a failure of {@code selected} until {@code deselected} has returned. */
     private boolean failed;
 
     private @Nullable Timestamp failedAt;
@@ -276,7 +276,7 @@ public final class Election implements AutoCloseable {
     }
 
     boolean mustLeave() {
-        // E1: leaving frees the lock at once, so not before the work has ended.
+        // E1: leaving frees the lock at once, so the work must have ended first.
         boolean done = isListenerDone() || (stopping && !working);
         // Leaving before the answer to a resume would free nothing.
         return done && (confirmed || !hasPermit());

@@ -3,9 +3,9 @@
 const READ_TIMEOUT_MS = 10_000;
 const PROGRESS_PERIOD_MS = 500;
 
-/** Failed request. The status is 0 if no answer came. */
+/** Failed request. It has the HTTP `status` only if an answer came. */
 export class ApiError extends Error {
-  constructor(status, message) {
+  constructor(message, status) {
     super(message);
     this.status = status;
   }
@@ -64,11 +64,11 @@ export class Api {
     try {
       response = await fetch(url, { ...options, cache: "no-store", headers: { ...this.#headers, ...headers } });
     } catch {
-      throw new ApiError(0, "The agent does not answer.");
+      throw new ApiError("The agent does not answer.");
     }
     if (response.ok) return response;
     const isProblem = response.headers.get("Content-Type")?.includes("problem+json");
     const detail = isProblem ? (await response.json()).detail : `HTTP status ${response.status}`;
-    throw new ApiError(response.status, detail);
+    throw new ApiError(detail, response.status);
   }
 }

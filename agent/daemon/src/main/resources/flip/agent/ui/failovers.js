@@ -31,7 +31,7 @@ function subject(failover, status) {
 function gap({ ended_at, gap_ms, cause, steps }) {
   if (!ended_at) return "not over yet";
   if (gap_ms === null) return "not known";
-  // The same rule as in `flip events`.
+  // `flip events` words a gap by the same rule.
   const isReported = steps.some((it) => it.step === "acquired" && it.estimated);
   const isAnnouncedLate = ["server_left", "agent_failed"].includes(cause);
   const isUpperBound = cause === "server_down" || (!isAnnouncedLate && (isReported || gap_ms >= 1000));
@@ -54,10 +54,10 @@ export function Failovers() {
 
 function Row({ failover }) {
   const { status, open } = usePage();
-  const tell = () => open(html`<${Story} failover=${failover} />`);
+  const showStory = () => open(html`<${Story} failover=${failover} />`);
   return html`
     <tr>
-      <th scope="row"><button class="link" onClick=${tell}>${clock(failover.started_at)}</button></th>
+      <th scope="row"><button class="link" onClick=${showStory}>${clock(failover.started_at)}</button></th>
       <td><b>${subject(failover, status)}</b> ${route(failover)}</td>
       <td><${State} tone=${isFailure(failover) ? "warn" : "info"}><${Prose} text=${failover.reason} /><//></td>
       <td>${gap(failover)}</td>

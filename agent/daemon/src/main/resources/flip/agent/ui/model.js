@@ -53,7 +53,7 @@ export function causesOf(problems) {
   return causes;
 }
 
-/** What is no address counts as a job. */
+/** Returns the noun for a resource. The page calls everything but an address a job. */
 export const nounOf = (resource) => (resource === "address" ? resource : "job");
 
 /** Splits data by what they are: `[["address", [...]], ["job", [...]]]`. */
@@ -74,7 +74,7 @@ export function conditionOf(server) {
   return [server.hasProblem ? "warn" : "good", "up"];
 }
 
-/** Keeps the data that match each word. The whole name of a server finds only what that holds. */
+/** Keeps the data that match each word. The whole name of a server finds only the data that this server holds. */
 export function search({ data, servers }, query) {
   let found = data;
   for (const word of query.toLowerCase().split(/\s+/)) {

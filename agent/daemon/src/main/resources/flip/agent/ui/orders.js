@@ -119,14 +119,14 @@ function OrderForm({ command, children }) {
   }
 
   if (result) return html`<${Result} ...${result} />`;
-  const doubt = "No answer came. The order may be in force all the same.";
+  const noAnswer = "No answer came. The order may be in force all the same.";
   return html`
     <form onSubmit=${submit}>
       ${children}
       ${command.command === "pause" && html`<${Note} tone="warn" text=${PAUSE_WARNING} />`}
       ${preview.answer ? html`<${Preview} ...${preview.answer} />` : html`<${Pending} error=${preview.error} />`}
-      ${["drain", "move", "pause"].includes(command.command) && html`<${Terms} />`}
-      ${error && html`<${Note} tone="bad" text=${error.status ? error.message : doubt} />`}
+      ${["drain", "move", "pause"].includes(command.command) && html`<${ReasonAndDuration} />`}
+      ${error && html`<${Note} tone="bad" text=${error.status ? error.message : noAnswer} />`}
       <button class="primary" disabled=${!isLive || preview.answer?.outcome !== "preview"}>
         ${verbOf(command)} now
       </button>
@@ -134,7 +134,7 @@ function OrderForm({ command, children }) {
   `;
 }
 
-function Terms() {
+function ReasonAndDuration() {
   const options = Object.entries(DURATIONS).map(([value, label]) => html`<option value=${value}>${label}</option>`);
   return html`
     <div class="fields">

@@ -147,7 +147,7 @@ function Holdings({ server }) {
   function list() {
     open(null);
     setQuery(server.id);
-    // A dialog that closes moves the focus, so this must come later.
+    // A dialog that closes moves the focus, so the search gets it one frame later.
     requestAnimationFrame(() => document.getElementById("search").focus());
   }
   const totals = byResource(server.data).map(([resource, data]) => count(data.length, resource));
