@@ -110,7 +110,7 @@ public final class DataDir implements AutoCloseable {
                         LinkOption.NOFOLLOW_LINKS)
                 : Set.of(StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS);
         checkPlain(file);
-        if (exclusive) { // Its owner could lock it at any time, and keep the next agent out.
+        if (exclusive) { // Another owner of the file could lock it, and keep the next agent out.
             StateFile.checkOwner(file);
         }
         try {
@@ -145,7 +145,7 @@ public final class DataDir implements AutoCloseable {
     }
 
     private void checkWritable(FileOps ops) throws DataDirException {
-        // The state may have its room, even if the disk is full.
+        // A full disk is no obstacle if the spare file has reserved room for the state.
         boolean hasRoom = file(SpareFile.NAME).toFile().length() >= TRIAL_BYTES;
         Path trial = file("trial");
         try {

@@ -111,7 +111,7 @@ public final class DataDirException extends IOException {
             // unit.
             return !Files.isWritable(existing) && Files.getFileStore(existing).isReadOnly();
         } catch (IOException e) {
-            // The error that led here then says enough.
+            // The caller then reports the original error.
             return false;
         }
     }
@@ -123,7 +123,7 @@ public final class DataDirException extends IOException {
         try {
             return Files.getFileStore(existing).getUsableSpace() == 0;
         } catch (IOException e) {
-            // The error that led here then says enough.
+            // The caller then reports the original error.
             return false;
         }
     }

@@ -38,11 +38,11 @@ public final class DiskWriter implements AutoCloseable {
     /**
      * Pauses and time limits.
      *
-     * @param firstPause before the first retry; each further pause is twice as long
-     * @param longestPause between two retries, so that a repaired disk is soon used again
+     * @param initialBackoff before the first retry; each further pause is twice as long
+     * @param maxBackoff between two retries, so that a repaired disk is soon used again
      * @param stallTimeout after which a write that has not ended is reported as trouble
      */
-    record Timeouts(Duration firstPause, Duration longestPause, Duration stallTimeout) {
+    record Timeouts(Duration initialBackoff, Duration maxBackoff, Duration stallTimeout) {
         static final Timeouts DEFAULT =
                 new Timeouts(Duration.ofMillis(100), Duration.ofSeconds(5), Duration.ofSeconds(1));
     }
@@ -51,10 +51,10 @@ public final class DiskWriter implements AutoCloseable {
     private final String where;
     private final Executor executor;
     private final LongConsumer onDurable;
-    private final Consumer<Throwable> broken;
+    private final Consumer<Throwable> onFatalError;
     private final Timeouts timeouts;
 
-    /** A daemon: a disk that never answers must not keep the process from ending. */
+    /** The thread is a daemon, because a disk that never answers must not keep the process from ending. */
     private final ScheduledThreadPoolExecutor thread = Threads.scheduler("flip-disk");
 
     // All fields below are guarded by this.
@@ -64,7 +64,7 @@ public final class DiskWriter implements AutoCloseable {
     private Optional<byte[]> unwritten = Optional.empty();
 
     /** Reason of the last failed attempt; empty after a success. */
-    private String failure = "";
+    private Optional<String> failure = Optional.empty();
 
     private long failingSince;
     private boolean writing;
@@ -76,11 +76,11 @@ public final class DiskWriter implements AutoCloseable {
      *
      * @param executor runs {@code onDurable}: the event loop
      * @param onDurable gets a number as soon as everything up to it is durable
-     * @param broken gets an exception that is a fault in flip, not in the disk. Nothing is written after it, so the
-     *     process must stop
+     * @param onFatalError gets an exception that is a fault in flip, not in the disk. Nothing is written after it, so
+     *     the process must stop
      */
-    public DiskWriter(StateFile file, Executor executor, LongConsumer onDurable, Consumer<Throwable> broken) {
-        this(file::store, file.path().toString(), executor, onDurable, broken, Timeouts.DEFAULT);
+    public DiskWriter(StateFile file, Executor executor, LongConsumer onDurable, Consumer<Throwable> onFatalError) {
+        this(file::store, file.path().toString(), executor, onDurable, onFatalError, Timeouts.DEFAULT);
     }
 
     DiskWriter(
@@ -88,16 +88,16 @@ public final class DiskWriter implements AutoCloseable {
             String where,
             Executor executor,
             LongConsumer onDurable,
-            Consumer<Throwable> broken,
+            Consumer<Throwable> onFatalError,
             Timeouts timeouts) {
         this.store = store;
         this.where = where;
         this.executor = executor;
         this.onDurable = onDurable;
-        this.broken = broken;
+        this.onFatalError = onFatalError;
         this.timeouts = timeouts;
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-        thread.prestartCoreThread(); // Later there may be no thread to be had.
+        thread.prestartCoreThread(); // Later the host may be out of threads.
     }
 
     /**
@@ -120,8 +120,8 @@ public final class DiskWriter implements AutoCloseable {
 
     /** Reason why the disk does not take the latest state; empty when all is well. */
     public synchronized Optional<String> problem() {
-        if (!failure.isEmpty()) {
-            return Optional.of(failure);
+        if (failure.isPresent()) {
+            return failure;
         }
         Duration soFar = Duration.ofNanos(System.nanoTime() - writingSince);
         if (writing && soFar.compareTo(timeouts.stallTimeout()) >= 0) {
@@ -163,11 +163,11 @@ public final class DiskWriter implements AutoCloseable {
             writeNewest();
         } catch (IOException e) {
             failed(e);
-            Duration pause = waited.isZero() ? timeouts.firstPause() : waited.multipliedBy(2);
-            writeAfter(Comparators.min(pause, timeouts.longestPause()));
+            Duration pause = waited.isZero() ? timeouts.initialBackoff() : waited.multipliedBy(2);
+            writeAfter(Comparators.min(pause, timeouts.maxBackoff()));
         } catch (RuntimeException | Error e) {
             thread.shutdown();
-            broken.accept(e);
+            onFatalError.accept(e);
         }
     }
 
@@ -194,17 +194,17 @@ public final class DiskWriter implements AutoCloseable {
             failingSince = System.nanoTime();
             log.error("{}; this is tried again until it works, and this server does not vote" + " meanwhile", text(e));
         }
-        failure = text(e);
+        failure = Optional.of(text(e));
     }
 
     /** Notes a success. Returns whether it is still to be reported. */
     private synchronized boolean written(long number) {
         writing = false;
         unwritten = unwritten.filter(payload -> number != newest);
-        if (!failure.isEmpty()) {
+        if (failure.isPresent()) {
             Duration lasted = Duration.ofNanos(System.nanoTime() - failingSince);
             log.info("{} can be written again, after {} of failures", where, seconds(lasted));
-            failure = "";
+            failure = Optional.empty();
         }
         boolean abandoned = thread.isShutdown();
         if (unwritten.isPresent()) {

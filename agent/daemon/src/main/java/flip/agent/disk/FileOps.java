@@ -60,7 +60,7 @@ interface FileOps {
         @Override
         public void write(Path file, byte[] content) throws IOException {
             if (!Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)) {
-                Files.deleteIfExists(file); // It may be a link to any file.
+                Files.deleteIfExists(file); // The name may be a link to another file.
             }
             write(file, content, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE));
         }

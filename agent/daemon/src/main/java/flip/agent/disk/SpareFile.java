@@ -76,7 +76,8 @@ final class SpareFile {
             Files.createLink(temporary, file);
             return true;
         } catch (IOException | UnsupportedOperationException e) {
-            log.debug("{} is not kept as the spare: {}", file, e.toString()); // As at the first write.
+            log.debug(
+                    "{} is not kept as the spare: {}", file, e.toString()); // Before the first write, there is no file.
             return false;
         }
     }
@@ -103,7 +104,8 @@ final class SpareFile {
     }
 
     /**
-     * Returns whether a write changes nothing else, and no other user sees it. A file that was set aside has two names.
+     * Returns whether the spare is private, and has no second name. A write would otherwise change a file that was set
+     * aside.
      */
     private boolean isOwn() throws IOException {
         PosixFileAttributes attributes =

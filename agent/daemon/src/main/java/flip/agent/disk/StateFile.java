@@ -78,7 +78,7 @@ public final class StateFile implements AutoCloseable {
 
     /** Reads the state file in a folder, which may be missing or in use by another agent. */
     public static StateFileContent peek(Path dataDir) throws DataDirException {
-        if (!isThere(dataDir.toAbsolutePath())) {
+        if (!existsSafely(dataDir.toAbsolutePath())) {
             return new StateFileContent.Absent();
         }
         // Root may look for an agent that runs as the owner of the folder.
@@ -92,17 +92,17 @@ public final class StateFile implements AutoCloseable {
     }
 
     /**
-     * Tells whether a folder exists. It looks from the root down, so that no user can put a part of the path there
-     * after the look.
+     * Tells whether a folder exists. It checks from the root down, so that no user can create a part of the path after
+     * its check.
      *
      * @throws DataDirException when another user has made a part of it, in a folder such as /tmp
      */
-    private static boolean isThere(Path folder) throws DataDirException {
+    private static boolean existsSafely(Path folder) throws DataDirException {
         Path parent = folder.getParent();
         if (parent == null) {
             return true;
         }
-        if (!isThere(parent)) {
+        if (!existsSafely(parent)) {
             return false;
         }
         Optional<FileAccess> found = FileAccess.of(folder, LinkOption.NOFOLLOW_LINKS);
@@ -187,7 +187,7 @@ public final class StateFile implements AutoCloseable {
         }
     }
 
-    /** Reads that note, if there is one. A damaged one has no paths. */
+    /** Reads the note of {@link #storePrograms}, if there is one. A damaged note has no paths. */
     public static Optional<Set<String>> peekPrograms(Path dataDir) throws DataDirException {
         StateFileContent content = load(dataDir.resolve(PROGRAMS_NAME));
         if (content instanceof StateFileContent.Payload payload) {
@@ -197,9 +197,9 @@ public final class StateFile implements AutoCloseable {
         return content instanceof StateFileContent.Absent ? Optional.empty() : Optional.of(Set.of());
     }
 
-    /** Tells whether no other user can have changed the state or that note. */
+    /** Tells whether no other user can have changed the state or the note of programs. */
     public static boolean isPrivate(Path dataDir) throws DataDirException {
-        return isThere(dataDir.toAbsolutePath())
+        return existsSafely(dataDir.toAbsolutePath())
                 && Stream.of("", NAME, PROGRAMS_NAME)
                         .flatMap(name -> FileAccess.of(dataDir.resolve(name)).stream())
                         .noneMatch(FileAccess::isChangeableByOthers);

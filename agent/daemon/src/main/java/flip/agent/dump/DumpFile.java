@@ -53,10 +53,10 @@ final class DumpFile {
      * @param number counted from the start of the node, from 1
      * @param now time of the step
      * @param event that the node took in
-     * @param asked lines with the node's calls
+     * @param calls lines with the node's calls
      * @param finished whether the step came to an end
      */
-    record Step(long number, Moment now, Event event, List<String> asked, boolean finished) {}
+    record Step(long number, Moment now, Event event, List<String> calls, boolean finished) {}
 
     /**
      * Reads a dump, and returns its heading.
@@ -97,10 +97,10 @@ final class DumpFile {
             DumpLineCodec words = new DumpLineCodec(line);
             Moment now = new Moment(heading.nodeStart().now().nanos() + words.next(Long.class));
             Event event = words.next(Event.class);
-            List<String> asked = new ArrayList<>();
+            List<String> calls = new ArrayList<>();
             line = line(in);
             while (line.startsWith(CALL_PREFIX)) {
-                asked.add(line.substring(CALL_PREFIX.length()));
+                calls.add(line.substring(CALL_PREFIX.length()));
                 line = line(in);
             }
             boolean finished = !line.equals(UNFINISHED);
@@ -108,7 +108,7 @@ final class DumpFile {
                 line = line(in);
             }
             count++;
-            if (!reader.test(new Step(heading.missing() + count, now, event, asked, finished))) {
+            if (!reader.test(new Step(heading.missing() + count, now, event, calls, finished))) {
                 return;
             }
         }

@@ -98,22 +98,22 @@ public final class Replay {
     private boolean step(Step step) {
         steps++;
         calls.clear();
-        Optional<Throwable> broken = node.flatMap(it -> broken(it, step));
+        Optional<Throwable> failure = node.flatMap(it -> tryStep(it, step));
         print(step);
-        broken.ifPresent(cause -> out.accept("    throws: " + cause));
+        failure.ifPresent(cause -> out.accept("    throws: " + cause));
         List<String> here = calls.stream().map(WorldCall::line).toList();
-        if (node.isPresent() && !isEqual(step, here, broken.isPresent())) {
+        if (node.isPresent() && !isEqual(step, here, failure.isPresent())) {
             verdict = Verdict.DIFFERENT;
             out.accept("step " + step.number() + " differs:");
-            out.accept("  recorded: " + shown(step.asked(), !step.finished()));
-            out.accept("  here:     " + shown(here, broken.isPresent()));
+            out.accept("  recorded: " + shown(step.calls(), !step.finished()));
+            out.accept("  here:     " + shown(here, failure.isPresent()));
             calls.forEach(call -> out.accept("    " + call.words()));
             return false;
         }
-        return broken.isEmpty();
+        return failure.isEmpty();
     }
 
-    private Optional<Throwable> broken(Node present, Step step) {
+    private Optional<Throwable> tryStep(Node present, Step step) {
         try {
             present.step(step.now(), step.event(), world);
             return Optional.empty();
@@ -122,16 +122,16 @@ public final class Replay {
         }
     }
 
-    /** Compares the calls of one step. A step that did not end there has only the first of them. */
-    private static boolean isEqual(Step step, List<String> here, boolean broken) {
-        int asked = step.asked().size();
+    /** Compares the calls of one step. A step that did not end in the recording has only its first calls. */
+    private static boolean isEqual(Step step, List<String> here, boolean threw) {
+        int recorded = step.calls().size();
         return step.finished()
-                ? !broken && here.equals(step.asked())
-                : here.size() >= asked && here.subList(0, asked).equals(step.asked());
+                ? !threw && here.equals(step.calls())
+                : here.size() >= recorded && here.subList(0, recorded).equals(step.calls());
     }
 
     private void print(Step step) {
-        List<String> words = (node.isPresent() ? calls.stream().map(WorldCall::words) : step.asked().stream())
+        List<String> words = (node.isPresent() ? calls.stream().map(WorldCall::words) : step.calls().stream())
                 .filter(line -> everything || !WorldCall.isRoutine(line))
                 .toList();
         boolean routine = step.event() instanceof Event.Ticked

@@ -22,18 +22,18 @@ final class StepBuffer {
     private static final int PIECE_BYTES = 16 * 1024;
 
     private final int limitBytes;
-    private final Deque<Closed> closed = new ArrayDeque<>();
-    private Chunk open = new Chunk();
+    private final Deque<ClosedPiece> closed = new ArrayDeque<>();
+    private OpenPiece open = new OpenPiece();
     private int closedBytes;
     private long missing;
 
-    /** One piece, which takes text until that is closed. */
-    private static final class Chunk {
+    /** A piece that still takes text. */
+    private static final class OpenPiece {
         private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         private final PrintWriter text;
         private long steps;
 
-        Chunk() {
+        OpenPiece() {
             try {
                 text = new PrintWriter(new OutputStreamWriter(new FastGzip(bytes), StandardCharsets.UTF_8));
             } catch (IOException e) {
@@ -54,7 +54,7 @@ final class StepBuffer {
     }
 
     /** Piece that is complete. It keeps no writer, whose buffers are larger than a short piece. */
-    private record Closed(ByteArrayOutputStream bytes, long steps) {}
+    private record ClosedPiece(ByteArrayOutputStream bytes, long steps) {}
 
     StepBuffer(int limitBytes) {
         this.limitBytes = limitBytes;
@@ -74,11 +74,11 @@ final class StepBuffer {
             return;
         }
         open.text.close();
-        closed.addLast(new Closed(open.bytes, open.steps));
+        closed.addLast(new ClosedPiece(open.bytes, open.steps));
         closedBytes += open.bytes.size();
-        open = new Chunk();
+        open = new OpenPiece();
         while (closedBytes > limitBytes) {
-            Closed oldest = closed.removeFirst();
+            ClosedPiece oldest = closed.removeFirst();
             closedBytes -= oldest.bytes.size();
             missing += oldest.steps;
         }
@@ -98,14 +98,14 @@ final class StepBuffer {
     void write(OutputStream out, Consumer<PrintWriter> before, Consumer<PrintWriter> after) throws IOException {
         close();
         compressed(before).writeTo(out);
-        for (Closed piece : closed) {
+        for (ClosedPiece piece : closed) {
             piece.bytes.writeTo(out);
         }
         compressed(after).writeTo(out);
     }
 
     private static ByteArrayOutputStream compressed(Consumer<PrintWriter> text) {
-        Chunk piece = new Chunk();
+        OpenPiece piece = new OpenPiece();
         text.accept(piece.text);
         piece.text.close();
         return piece.bytes;

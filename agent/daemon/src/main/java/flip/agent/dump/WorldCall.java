@@ -89,10 +89,10 @@ record WorldCall(Method method, List<Object> arguments) {
 
     private static String brief(Object argument) {
         if (argument instanceof Message message) {
-            return message.body().getClass().getSimpleName() + " " + sum(Wire.encode(message));
+            return message.body().getClass().getSimpleName() + " " + checksum(Wire.encode(message));
         }
         if (argument instanceof PersistentState state) {
-            return sum(Wire.encodeState(state));
+            return checksum(Wire.encodeState(state));
         }
         if (argument instanceof LastWillMessages will) {
             return will.driver() + " " + Maps.transformValues(will.messages(), WorldCall::brief);
@@ -101,10 +101,10 @@ record WorldCall(Method method, List<Object> arguments) {
         String text = TextSanitizer.printable(shown(argument).replace('\n', ' ').replace('\r', ' '));
         return text.length() <= MAX_LENGTH
                 ? text
-                : text.substring(0, MAX_LENGTH) + "... " + sum(text.getBytes(StandardCharsets.UTF_8));
+                : text.substring(0, MAX_LENGTH) + "... " + checksum(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static String sum(byte[] bytes) {
+    private static String checksum(byte[] bytes) {
         CRC32 sum = new CRC32();
         sum.update(bytes);
         return HexFormat.of().toHexDigits((int) sum.getValue());

@@ -27,11 +27,11 @@ final class ElectionLoop implements Executor {
     private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(100);
 
     private final IoEventLoop loop;
-    private final Consumer<Throwable> broken;
+    private final Consumer<Throwable> onFatalError;
     private volatile boolean stopped;
 
-    ElectionLoop(Consumer<Throwable> broken) {
-        this.broken = broken;
+    ElectionLoop(Consumer<Throwable> onFatalError) {
+        this.onFatalError = onFatalError;
         loop = new MultiThreadIoEventLoopGroup(1, Threads.factory("flip-elect"), NioIoHandler.newFactory()).next();
         // Without any timer, Netty wakes every second.
         loop.scheduleAtFixedRate(() -> {}, 1, 1, TimeUnit.DAYS);
@@ -88,7 +88,7 @@ final class ElectionLoop implements Executor {
             // A task that outlasts the close finds the loop shut down.
             if (!(stopped && e instanceof RejectedExecutionException)) {
                 stopped = true;
-                broken.accept(e);
+                onFatalError.accept(e);
             }
         }
     }

@@ -42,7 +42,7 @@ final class ElectionReporter {
         status.awaited()
                 .forEach((server, time) ->
                         awaitedMs.put(server.value(), time.plus(age).toMillis()));
-        // With the zeros: Prometheus sees no increase in a series that begins with 1.
+        // Zeros are included, because Prometheus sees no increase in a series that begins with 1.
         Map<String, Long> byReason = new TreeMap<>();
         for (EndReason reason : EndReason.values()) {
             byReason.put(Ascii.toLowerCase(reason.name()), deposed.get(reason));

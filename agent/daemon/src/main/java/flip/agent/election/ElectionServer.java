@@ -43,7 +43,10 @@ final class ElectionServer {
     /** Most turns before the loop looks at its sockets, timers and tasks again. */
     private static final int MAX_BATCH_SIZE = 32;
 
-    /** Pause when the rate is used up. It makes few large batches of a flood, and so few questions to the node. */
+    /**
+     * Pause when the rate is used up. A flood is then served in a few large batches, which need few questions to the
+     * node.
+     */
     private static final Duration THROTTLE_DELAY = Duration.ofMillis(10);
 
     /** Time for which the lines of a program that is gone are still read. */
@@ -269,7 +272,7 @@ final class ElectionServer {
             try {
                 Optional<byte[]> line = reader.read();
                 if (line.isPresent()) {
-                    submit(RequestParser.parse(line.get(), process -> peers.claim(id, process)));
+                    submit(RequestParser.parse(line.get(), process -> peers.declareExclusive(id, process)));
                 }
             } catch (InvalidRequestException e) {
                 writer.add(EventEncoder.invalid(e));
@@ -300,7 +303,8 @@ final class ElectionServer {
         void flush() {
             writer.flush();
             if (writer.hasFailed()) {
-                // Its lines may last for minutes. A leave among them is not awaited for so long.
+                // Reading the program's remaining lines may take minutes. A leave among them must come within the
+                // timeout.
                 closeTimer.runBy(ElectionLoop.now().plus(LEAVE_TIMEOUT));
             } else if (writer.unreadBytes() < EventWriter.MAX_UNREAD_BYTES) {
                 closeTimer.cancel();

@@ -72,22 +72,25 @@ public final class ElectionService implements AutoCloseable {
      *
      * @param viewRequester asks for any new view; must not block
      * @param longerPermitsEnded see {@link ElectionWorld#longerPermitsEnded}; must not block
-     * @param broken gets the cause when an invariant is broken
+     * @param onFatalError gets the cause when an invariant is broken
      */
     public ElectionService(
-            ServerId self, Runnable viewRequester, Consumer<View> longerPermitsEnded, Consumer<Throwable> broken) {
-        this(self, viewRequester, longerPermitsEnded, broken, ElectionSocket::peerUser);
+            ServerId self,
+            Runnable viewRequester,
+            Consumer<View> longerPermitsEnded,
+            Consumer<Throwable> onFatalError) {
+        this(self, viewRequester, longerPermitsEnded, onFatalError, ElectionSocket::peerUser);
     }
 
     ElectionService(
             ServerId self,
             Runnable viewRequester,
             Consumer<View> longerPermitsEnded,
-            Consumer<Throwable> broken,
+            Consumer<Throwable> onFatalError,
             Function<SocketChannel, String> users) {
         this.viewRequester = viewRequester;
         this.longerPermitsEnded = longerPermitsEnded;
-        loop = new ElectionLoop(broken);
+        loop = new ElectionLoop(onFatalError);
         elector = new Elector(self, new AgentWorld());
         peers = new PeerMonitor(loop, connection -> step(new ElectionEvent.Exited(connection)));
         server = new ElectionServer(loop, this::step, elector::ttl, quota, peers, users);

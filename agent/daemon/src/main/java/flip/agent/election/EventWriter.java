@@ -44,7 +44,7 @@ final class EventWriter {
     void add(ClientEvent event) {
         byte[] line = EventEncoder.encode(event);
         if (blocked && event instanceof ClientEvent.Changed changed) {
-            // This replaces no selected: a leader hears of no other one.
+            // The dropped line is never a selected, because a leader gets no changed.
             takeDeferred(changed.ref());
             defer(changed.ref(), line);
         } else if (blocked && event instanceof ClientEvent.Selected selected) {

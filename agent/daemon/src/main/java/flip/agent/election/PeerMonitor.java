@@ -43,7 +43,7 @@ final class PeerMonitor {
     private final Map<Long, Integer> pids = new HashMap<>();
 
     /** The process that the candidates of each open connection have named; empty if they differ. */
-    private final Map<Long, Optional<String>> claims = new HashMap<>();
+    private final Map<Long, Optional<String>> declared = new HashMap<>();
 
     /** The {@link ProcFs#identity} of each such connection's peer. */
     private final Map<Long, CompletableFuture<Optional<String>>> identities = new HashMap<>();
@@ -88,11 +88,11 @@ final class PeerMonitor {
         }
     }
 
-    /** Takes a candidate's word that only that process acts on its permits. */
-    void claim(long connection, String process) {
+    /** Records the process that a candidate names as the only one that acts on its permits. */
+    void declareExclusive(long connection, String process) {
         Integer pid = pids.get(connection);
         if (pid != null) {
-            claims.merge(connection, Optional.of(process), (former, next) -> former.filter(process::equals));
+            declared.merge(connection, Optional.of(process), (former, next) -> former.filter(process::equals));
             identities.computeIfAbsent(
                     connection,
                     it -> Threads.supplyAsync(() -> ProcFs.identity(pid)).exceptionally(failure -> {
@@ -103,17 +103,17 @@ final class PeerMonitor {
     }
 
     /** Returns whether the peer is known to be the process that was named, and so is no proxy. */
-    private boolean isClaimed(long connection) {
+    private boolean isDeclaredProcess(long connection) {
         CompletableFuture<Optional<String>> identity = identities.get(connection);
         return identity != null
                 && identity.getNow(Optional.empty()).isPresent()
-                && identity.join().equals(claims.get(connection));
+                && identity.join().equals(declared.get(connection));
     }
 
     /** Watches the process of a connection for so long. An unknown process never counts as exited (E1). */
     void awaitExit(long connection, Duration timeout) {
         Integer pid = pids.get(connection);
-        if (pid != null && isClaimed(connection)) {
+        if (pid != null && isDeclaredProcess(connection)) {
             watches.computeIfAbsent(connection, it -> new Watch(connection, pid))
                     .extend(timeout);
         }
@@ -122,7 +122,7 @@ final class PeerMonitor {
     /** Forgets a closed connection. Its watch goes on. */
     void forget(long connection) {
         pids.remove(connection);
-        claims.remove(connection);
+        declared.remove(connection);
         identities.remove(connection);
     }
 

@@ -111,7 +111,7 @@ final class RequestParser {
                 exclusive());
     }
 
-    /** Returns the digest of the secret; 0 without one. */
+    /** Returns the digest of the secret; 0 without one. The lowest bit is set, so that no digest is 0. */
     private long secret() throws InvalidRequestException {
         String secret = string("secret");
         return secret.isEmpty() ? 0 : Wire.digest(secret) | 1;

@@ -27,7 +27,7 @@ final class SocketMonitor implements AutoCloseable {
     private final Optional<GroupPrincipal> group;
     private final Consumer<ServerSocketChannel> listener;
 
-    /** Not the {@link ElectionLoop}, because a disk may hang. */
+    /** Checks the file on a thread of its own, because a disk may hang. */
     private final ScheduledExecutorService scheduler = Threads.scheduler("flip-elect-file");
 
     private ElectionSocket socket;
@@ -104,11 +104,14 @@ final class SocketMonitor implements AutoCloseable {
         Events.of(EventCode.ELECTION_SOCKET_FAILED).publish("the election socket {} was deleted, and is back", path);
     }
 
-    /** The shipped unit lets the agent give no file away. So a socket in a new folder admits only root. */
+    /**
+     * Reports a restored socket with other permissions. Under the shipped unit the agent cannot change a file's group,
+     * so such a socket admits only root.
+     */
     private void checkAccess(boolean isRestored) {
         Optional<FileAccess> found = FileAccess.of(path);
         if (found.isEmpty()) {
-            return; // Deleted just now. The next check restores it.
+            return; // The socket was deleted just now. The next check restores it.
         }
         if (isRestored && !found.equals(access)) {
             report(

@@ -29,8 +29,8 @@ final class BuiltInCheck {
     /** Words by which bin/flip marks the command line of each of flip's JVMs. */
     private static final Pattern OWN_JVM = Pattern.compile("\0(-Dflip\\.home=|flip\\.agent\\.helper\\.)");
 
-    /** Process that was found last. To look at all of them each time would cost too much. */
-    private volatile String pid = "none";
+    /** Process that was found last. A search through all processes in each try would cost too much. */
+    private volatile Optional<String> pid = Optional.empty();
 
     private final HealthCheck check;
 
@@ -67,8 +67,8 @@ final class BuiltInCheck {
         return unless(options.accepts(status), "status " + status);
     }
 
-    private static Optional<String> unless(boolean well, String reason) {
-        return well ? Optional.empty() : Optional.of(reason);
+    private static Optional<String> unless(boolean passes, String reason) {
+        return passes ? Optional.empty() : Optional.of(reason);
     }
 
     private static Optional<String> tcp(URI url) throws IOException {
@@ -97,14 +97,14 @@ final class BuiltInCheck {
     }
 
     private boolean isRunning() throws IOException {
-        if (isRunning(pid)) {
+        if (pid.filter(this::isRunning).isPresent()) {
             return true;
         }
         try (Stream<Path> all = Files.list(Path.of("/proc"))) {
             Optional<String> found = all.map(it -> String.valueOf(it.getFileName()))
                     .filter(it -> Character.isDigit(it.charAt(0)) && isRunning(it))
                     .findFirst();
-            pid = found.orElse(pid);
+            pid = found.or(() -> pid);
             return found.isPresent();
         }
     }
@@ -117,7 +117,7 @@ final class BuiltInCheck {
             int at = stat.indexOf(start);
             return at > 0 && "ZXT".indexOf(stat.charAt(at + start.length())) < 0 && !isOfFlip(process);
         } catch (IOException e) {
-            return false; // It has ended.
+            return false; // The process has ended.
         }
     }
 

@@ -49,15 +49,15 @@ public final class HealthChecks {
     private static final Pattern SYSTEM_VARIABLE = Pattern.compile("FLIP_(?!SERVER)");
 
     /**
-     * What a try does. Checks with an equal key share their tries.
+     * Identity of a try. Checks with an equal key share their tries.
      *
      * @param check without the settings that only judge the results
-     * @param system the system if the try is told about it; otherwise empty
+     * @param system the system if the try gets its name; otherwise empty
      * @param variables what a command may read of the user's config
      */
     private record Key(HealthCheck check, String system, ImmutableMap<String, String> variables) {
         static Key of(SystemSpec spec, HealthCheck check) {
-            boolean isTold = switch (check.kind()) {
+            boolean getsSystem = switch (check.kind()) {
                 case PLUGIN -> true;
                 // A program without arguments gets the datum.
                 case COMMAND ->
@@ -66,7 +66,7 @@ public final class HealthChecks {
             };
             return new Key(
                     check.withoutThresholds(),
-                    isTold ? spec.name() : "",
+                    getsSystem ? spec.name() : "",
                     check.kind() == HealthCheck.Kind.COMMAND ? HookContext.sharedVariables(spec) : ImmutableMap.of());
         }
     }
@@ -79,10 +79,10 @@ public final class HealthChecks {
     private Optional<HttpsChecks> https = Optional.empty();
 
     private Optional<ConfigVersion> inUse = Optional.empty();
-    private final HookContext node;
+    private final HookContext context;
 
-    public HealthChecks(HookContext node) {
-        this.node = node;
+    public HealthChecks(HookContext context) {
+        this.context = context;
     }
 
     /** Starts the checks of a plan, and ends all others. Unchanged ones go on. */
@@ -92,7 +92,7 @@ public final class HealthChecks {
             return;
         }
         inUse = version;
-        SetMultimap<Key, Subscriber> wanted = subscribers(plan, node.self());
+        SetMultimap<Key, Subscriber> wanted = subscribers(plan, context.self());
         for (Key key : List.copyOf(Sets.difference(running.keySet(), wanted.keySet()))) {
             Objects.requireNonNull(running.remove(key)).tries().stop();
         }
@@ -128,7 +128,7 @@ public final class HealthChecks {
     }
 
     private Shared prepare(Key key, Set<Subscriber> first) {
-        Subscribers subscribers = new Subscribers(node::submit);
+        Subscribers subscribers = new Subscribers(context::submit);
         subscribers.set(first);
         return new Shared(
                 new RunningCheck(
@@ -190,7 +190,7 @@ public final class HealthChecks {
         }
         return switch (check.kind()) {
             case COMMAND -> () -> command(key, subscribers.systems());
-            case PLUGIN -> () -> node.plugins().failure(check.target(), key.system(), check.timeout());
+            case PLUGIN -> () -> context.plugins().failure(check.target(), key.system(), check.timeout());
             default -> new BuiltInCheck(check)::failure;
         };
     }
@@ -202,7 +202,7 @@ public final class HealthChecks {
 
     private Optional<String> command(Key key, Set<String> systems) {
         HealthCheck check = key.check();
-        RunOutcome outcome = node.runHealthCheck(
+        RunOutcome outcome = context.runHealthCheck(
                         new Program(check.words()), check.user(), systems, key.variables(), check.timeout())
                 .join();
         return Optional.of(outcome.reason()).filter(reason -> !reason.isEmpty());

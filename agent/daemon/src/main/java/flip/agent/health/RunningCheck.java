@@ -19,7 +19,7 @@ import java.util.function.Supplier;
  * delays no other.
  */
 final class RunningCheck {
-    /** Most tries whose threads have not ended. One that has timed out may hang for ever, on a disk. */
+    /** Most tries whose threads have not ended. A try that has timed out may hang on a disk for ever. */
     private static final int MAX_OPEN = 8;
 
     private final Semaphore open = new Semaphore(MAX_OPEN);
@@ -99,7 +99,7 @@ final class RunningCheck {
         return next.result;
     }
 
-    /** On a thread of its own, because the interrupt of a read waits for the disk. */
+    /** Interrupts a try from another thread, because the interrupt of a read waits for the disk. */
     private static void interrupt(Future<?> task) {
         if (!task.isDone()) {
             Threads.reportIfFails(Threads.supplyAsync(() -> task.cancel(true)));
@@ -135,7 +135,7 @@ final class RunningCheck {
             Future<?> timer = Threads.schedule(check.timeout(), this::timedOut);
             try {
                 return attempt.get();
-            } catch (RuntimeException | OutOfMemoryError e) { // Also when the host is out of threads.
+            } catch (RuntimeException | OutOfMemoryError e) { // The host may be out of threads.
                 return Optional.of("it cannot run: " + e);
             } finally {
                 timer.cancel(false);

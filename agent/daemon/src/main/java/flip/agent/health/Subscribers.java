@@ -21,12 +21,12 @@ final class Subscribers {
     }
 
     /**
-     * Replaces the subscribers. A new one hears at once if the last try has passed: the next may be far away. It hears
-     * of no earlier failure, because two failures must be an interval apart.
+     * Replaces the subscribers. A new subscriber gets a passed try at once, because the next try may be far away. An
+     * earlier failure is not repeated, because two failures must be an interval apart.
      */
     synchronized void set(Set<Subscriber> next) {
         if (hasPassed) {
-            Sets.difference(next, all).forEach(it -> tell(it, Optional.empty()));
+            Sets.difference(next, all).forEach(it -> submit(it, Optional.empty()));
         }
         all = ImmutableSet.copyOf(next);
     }
@@ -38,10 +38,10 @@ final class Subscribers {
     /** Passes the result of a try on. Does not block. */
     synchronized void publish(Optional<String> failure) {
         hasPassed = failure.isEmpty();
-        all.forEach(it -> tell(it, failure));
+        all.forEach(it -> submit(it, failure));
     }
 
-    private void tell(Subscriber subscriber, Optional<String> failure) {
+    private void submit(Subscriber subscriber, Optional<String> failure) {
         node.accept(new Event.Probed(subscriber.system(), subscriber.check(), failure));
     }
 }

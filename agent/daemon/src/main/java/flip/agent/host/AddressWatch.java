@@ -43,27 +43,27 @@ public final class AddressWatch implements AutoCloseable {
     /** A request, and the word in {@code hello} by which a watch offers it. */
     private static final String EXPECT = "expect";
 
-    /** Longest pause between two looks whether the watch answers. */
+    /** Time between two polls, which test whether the watch answers. */
     private static final Duration POLL_PERIOD = Duration.ofSeconds(5);
 
-    /** Most looks without any new line before the watch counts as hung. */
+    /** Most polls without any new line before the watch counts as hung. */
     private static final int MAX_SILENT_POLLS = 2;
 
-    /** Time until the next look while no watch runs. */
+    /** Time until the next poll while no watch runs. */
     private static final Duration IDLE_POLL_PERIOD = Duration.ofHours(1);
 
-    /** Time after which no answer counts as one: nobody has the address. */
+    /** Time after which an unanswered probe means that no other host has the address. */
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Logger log = LoggerFactory.getLogger("flip.watch");
 
-    private final Duration look;
+    private final Duration pollPeriod;
     private final Duration answerTimeout;
     private final ProcessThreads threads = new ProcessThreads("flip-watch");
     private final Supervisor<Protocol> supervisor;
 
     // The fields below are guarded by the supervisor.
-    private final List<ResidentProgram.Directive> orders = new ArrayList<>();
+    private final List<ResidentProgram.Directive> directives = new ArrayList<>();
 
     /** Lines that name the watched addresses, by system and datum. */
     private final Map<String, String> watched = new TreeMap<>();
@@ -75,7 +75,7 @@ public final class AddressWatch implements AutoCloseable {
     private final Map<String, Question> questions = new TreeMap<>();
 
     private Consumer<Event> node = event -> {};
-    private Runnable linksChange = () -> {};
+    private Runnable linkListener = () -> {};
     private String neighbours = NO_NEIGHBOURS;
     private boolean wanted;
     private volatile boolean ready;
@@ -85,11 +85,11 @@ public final class AddressWatch implements AutoCloseable {
     /** End of the permission to announce. Empty before it is known. */
     private Optional<Long> leaseUntilNanos = Optional.empty();
 
-    private long lookNanos = System.nanoTime();
-    private int misses;
+    private long nextPollNanos = System.nanoTime();
+    private int silentPolls;
 
     /** Reason why the watch does not run although it should. */
-    private Optional<String> trouble = Optional.empty();
+    private Optional<String> problem = Optional.empty();
 
     private record Question(String line, long askedNanos, Consumer<Optional<String>> answer) {}
 
@@ -104,31 +104,31 @@ public final class AddressWatch implements AutoCloseable {
         this(() -> new DriverStarter(NAME, folders, folder).startWatch(drivers), POLL_PERIOD, ANSWER_TIMEOUT);
     }
 
-    public AddressWatch(Callable<DriverProcess> starter, Duration look, Duration answerTimeout) {
-        this.look = look;
+    public AddressWatch(Callable<DriverProcess> starter, Duration pollPeriod, Duration answerTimeout) {
+        this.pollPeriod = pollPeriod;
         this.answerTimeout = answerTimeout;
         supervisor = new Supervisor<>(NAME, new Protocol(), starter, DriverTimeouts.DEFAULT, threads);
     }
 
-    private void change(Runnable verb) {
-        supervisor.update(protocol -> verb.run());
+    private void change(Runnable task) {
+        supervisor.update(protocol -> task.run());
     }
 
-    /** Names who is told of rivals, and of addresses that are gone. It must not block. */
+    /** Sets the listener for rivals, and for addresses that are gone. It must not block. */
     public void setEventListener(Consumer<Event> listener) {
         change(() -> node = listener);
     }
 
-    /** Names who is told when an interface of this host may have changed. It must not block. */
+    /** Sets the listener for possible changes of an interface of this host. It must not block. */
     public void setLinkListener(Runnable listener) {
-        change(() -> linksChange = listener);
+        change(() -> linkListener = listener);
     }
 
     /** Says whether the watch should run. */
     public void setWanted(boolean it) {
         change(() -> {
             wanted = it;
-            trouble = trouble.filter(why -> it);
+            problem = problem.filter(why -> it);
         });
     }
 
@@ -179,7 +179,7 @@ public final class AddressWatch implements AutoCloseable {
         String name = name(system, datum);
         String line = "ask " + name + " " + configJson;
         change(() -> {
-            if (!wanted || trouble.isPresent()) {
+            if (!wanted || problem.isPresent()) {
                 answer.accept(Optional.empty());
                 return;
             }
@@ -211,7 +211,7 @@ public final class AddressWatch implements AutoCloseable {
         });
     }
 
-    /** Passes on what the watch of another server knows. Anything else is dropped. */
+    /** Passes on the contacts that another server's watch has found. A malformed text is dropped. */
     public void contacts(String text) {
         if (text.matches(DriverMessage.CONTACTS)) {
             log.debug("another server knows {}", text);
@@ -235,15 +235,15 @@ public final class AddressWatch implements AutoCloseable {
             long now = System.nanoTime();
             boolean isBack = leaseUntilNanos.filter(until -> until - now <= 0).isPresent();
             leaseUntilNanos = Optional.of(now + length.toNanos());
-            tellLease(now);
+            sendLease(now);
             if (isBack) {
                 send("announce");
             }
         });
     }
 
-    /** Answers the question for the lease, once there is one. Each renewal would wake the watch. */
-    private void tellLease(long nowNanos) {
+    /** Sends the lease if the watch has asked for it. Sending each renewal would wake the watch too often. */
+    private void sendLease(long nowNanos) {
         long leftMillis = (leaseUntilNanos.orElse(nowNanos) - nowNanos) / 1_000_000;
         if (isLeaseAsked && leftMillis > 0) {
             isLeaseAsked = false;
@@ -258,7 +258,7 @@ public final class AddressWatch implements AutoCloseable {
 
     /** Returns why the watch does not run although it should. Empty when it runs. */
     public Optional<String> problem() {
-        return supervisor.query(protocol -> trouble);
+        return supervisor.query(protocol -> problem);
     }
 
     @Override
@@ -273,7 +273,7 @@ public final class AddressWatch implements AutoCloseable {
 
     private void send(String line) {
         if (ready) {
-            orders.add(new ResidentProgram.Directive.Send(line));
+            directives.add(new ResidentProgram.Directive.Send(line));
         }
     }
 
@@ -282,8 +282,8 @@ public final class AddressWatch implements AutoCloseable {
                 .ifPresent(question -> question.answer().accept(hardware));
     }
 
-    /** Gives up all questions that were asked before that moment. */
-    private void giveUp(long beforeNanos) {
+    /** Answers all questions from before that moment with "no other host". */
+    private void expireQuestions(long beforeNanos) {
         if (questions.isEmpty()) {
             return;
         }
@@ -294,7 +294,7 @@ public final class AddressWatch implements AutoCloseable {
         old.forEach(question -> question.answer().accept(Optional.empty()));
     }
 
-    /** What the supervisor has to know of the process. */
+    /** The agent's side of the protocol with the watch. */
     private final class Protocol implements ResidentProgram {
         @Override
         public Demand demand() {
@@ -305,15 +305,15 @@ public final class AddressWatch implements AutoCloseable {
         public void onHello(String words, long nowNanos) {
             ready = true;
             offersExpect = List.of(words.split(" ", -1)).contains(EXPECT);
-            orders.add(new Directive.Ready());
-            trouble.ifPresent(why -> Events.of(EventCode.WATCH_RECOVERED)
+            directives.add(new Directive.Ready());
+            problem.ifPresent(why -> Events.of(EventCode.WATCH_RECOVERED)
                     .publish("it is noticed again when another host claims an address"));
-            trouble = Optional.empty();
-            misses = 0;
-            lookNanos = nowNanos + look.toNanos();
+            problem = Optional.empty();
+            silentPolls = 0;
+            nextPollNanos = nowNanos + pollPeriod.toNanos();
             isLeaseAsked = true;
-            tellLease(nowNanos);
-            linksChange.run(); // Nobody saw what happened before.
+            sendLease(nowNanos);
+            linkListener.run(); // A link may have changed while no watch ran.
             if (!neighbours.equals(NO_NEIGHBOURS)) {
                 send(neighbours);
             }
@@ -326,7 +326,7 @@ public final class AddressWatch implements AutoCloseable {
 
         @Override
         public boolean onMessage(DriverMessage message, long nowNanos) {
-            misses = 0;
+            silentPolls = 0;
             if (message instanceof DriverMessage.Rival rival) {
                 node.accept(new Event.Contested(rival.system(), rival.datum(), rival.hardware()));
             } else if (message instanceof DriverMessage.Free free) {
@@ -334,17 +334,17 @@ public final class AddressWatch implements AutoCloseable {
             } else if (message instanceof DriverMessage.Used used) {
                 answer(used.system(), used.datum(), Optional.of(used.hardware()));
             } else if (message instanceof DriverMessage.Gone gone) {
-                // That is no loss if it is being released.
+                // An address that is being released is no longer watched, and is not lost.
                 if (watched.containsKey(name(gone.system(), gone.datum()))) {
                     node.accept(new Event.Removed(gone.system(), gone.datum()));
                 }
             } else if (message instanceof DriverMessage.Lease) {
                 isLeaseAsked = true;
-                tellLease(nowNanos);
+                sendLease(nowNanos);
             } else if (message instanceof DriverMessage.Contacts contacts) {
                 node.accept(new Event.ContactsFound(contacts.text()));
             } else if (message instanceof DriverMessage.Links) {
-                linksChange.run();
+                linkListener.run();
             } else if (message instanceof DriverMessage.Deaf deaf) {
                 Events.of(EventCode.WATCH_FAILED)
                         .publish(
@@ -364,34 +364,34 @@ public final class AddressWatch implements AutoCloseable {
 
         @Override
         public List<Directive> due(long nowNanos, String whyNotReady) {
-            if (nowNanos - lookNanos >= 0) {
-                lookNanos = nowNanos + (ready ? look : IDLE_POLL_PERIOD).toNanos();
-                if (ready && misses++ == MAX_SILENT_POLLS) {
-                    orders.add(new Directive.Replace("does not answer", true));
+            if (nowNanos - nextPollNanos >= 0) {
+                nextPollNanos = nowNanos + (ready ? pollPeriod : IDLE_POLL_PERIOD).toNanos();
+                if (ready && silentPolls++ == MAX_SILENT_POLLS) {
+                    directives.add(new Directive.Replace("does not answer", true));
                 }
                 send("echo");
-                giveUp(nowNanos - answerTimeout.toNanos());
+                expireQuestions(nowNanos - answerTimeout.toNanos());
             }
-            List<Directive> due = List.copyOf(orders);
-            orders.clear();
+            List<Directive> due = List.copyOf(directives);
+            directives.clear();
             return due;
         }
 
         @Override
         public long dueNanos() {
-            return lookNanos;
+            return nextPollNanos;
         }
 
         @Override
         public void onExit(String reason) {
             ready = false;
-            giveUp(System.nanoTime());
+            expireQuestions(System.nanoTime());
             if (wanted) {
                 String sentence = "nobody here notices when another host claims an address: " + reason;
-                if (trouble.isEmpty()) { // Once, until it runs again.
+                if (problem.isEmpty()) { // One event is enough until the watch runs again.
                     Events.of(EventCode.WATCH_FAILED).publish("{}", sentence);
                 }
-                trouble = Optional.of(sentence);
+                problem = Optional.of(sentence);
             }
         }
     }

@@ -16,20 +16,20 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
- * Addresses that no server of the cluster has had yet, as far as this one knows. Another machine may use one, because
- * somebody mistyped it. So the address watch asks before {@code alive} (RFC 5227, section 2.1). It never asks about an
- * address that a server had: its next owner must not wait. Only on the event loop.
+ * Probes a new address before its first {@code alive} (RFC 5227, section 2.1). A mistyped address may belong to another
+ * machine. An address that a server has held is never probed, because its next owner must not wait. Only on the event
+ * loop.
  */
 public final class DuplicateAddressDetector {
     private final AddressWatch watch;
     private final UnaryOperator<Set<DatumName>> held;
-    private final Set<DatumName> names = new TreeSet<>();
+    private final Set<DatumName> neverHeld = new TreeSet<>();
 
     private ImmutableSet<DatumName> configured = ImmutableSet.of();
     private Map<String, SystemSpec> systems = Map.of();
 
     /**
-     * Makes the set. It is empty until a cluster spec is in force.
+     * Makes a detector, which probes nothing until a cluster spec is in force.
      *
      * @param held selects the data that a server holds
      */
@@ -41,16 +41,16 @@ public final class DuplicateAddressDetector {
     /** Takes the cluster spec that is in force now. */
     public void use(ClusterSpec inForce) {
         ImmutableSet<DatumName> all = WatchedAddresses.yielding(inForce);
-        names.retainAll(all);
-        names.addAll(Sets.difference(all, configured));
+        neverHeld.retainAll(all);
+        neverHeld.addAll(Sets.difference(all, configured));
         configured = all;
         systems = inForce.systems();
     }
 
-    /** Looks which addresses are held by now. */
+    /** Stops probing the addresses that a server holds by now. */
     public void refresh() {
-        if (!names.isEmpty()) {
-            names.removeAll(held.apply(names));
+        if (!neverHeld.isEmpty()) {
+            neverHeld.removeAll(held.apply(neverHeld));
         }
     }
 
@@ -64,7 +64,7 @@ public final class DuplicateAddressDetector {
         if (run.verb() != Verb.ALIVE
                 || spec == null
                 || spec.isLaterStep(run.step())
-                || !names.contains(new DatumName(run.system(), run.datum()))) {
+                || !neverHeld.contains(new DatumName(run.system(), run.datum()))) {
             return false;
         }
 
@@ -72,7 +72,7 @@ public final class DuplicateAddressDetector {
         return true;
     }
 
-    /** Reason why an address is not acquired that this machine has. */
+    /** Returns the reason for not acquiring an address that the machine with this hardware address has. */
     public static String refusal(String hardware) {
         return "another machine has this address: " + hardware + "; correct the address, or remove it there";
     }

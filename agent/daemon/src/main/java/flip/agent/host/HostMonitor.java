@@ -39,7 +39,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -58,7 +57,7 @@ public final class HostMonitor implements AutoCloseable {
     private static final Duration SETTLE_DELAY = Duration.ofSeconds(1);
 
     /** Regular scans in a row that are left out while the address watch reports no change. */
-    private static final int SKIPPED_POLLS = 5;
+    private static final int MAX_SKIPPED_POLLS = 5;
 
     /** Scans after a change. Some findings need two in a row, and the first may come too early. */
     private static final int POLLS_AFTER_CHANGE = 3;
@@ -88,7 +87,7 @@ public final class HostMonitor implements AutoCloseable {
     }
 
     /**
-     * What the rest of the agent knows.
+     * Facts that other parts of the agent supply.
      *
      * @param drivers tells the state of each driver, by its name
      * @param whyNotRun tells why a script or driver cannot be started; empty if it can
@@ -104,16 +103,19 @@ public final class HostMonitor implements AutoCloseable {
     private final Sources sources;
     private final Listener listener;
     private final List<NetworkCapability> missingCapabilities = NetworkCapability.missing();
-    private final ScheduledExecutorService executor = Threads.scheduler("flip-look");
+    private final ScheduledExecutorService executor = Threads.scheduler("flip-host-scan");
 
     /** Checks the scripts and drivers. A file system that hangs must not hold up the scans. */
     private final ScheduledExecutorService programExecutor = Threads.scheduler("flip-tools");
 
-    /** Whether a look at the carriers waits already. Links may change by the thousand. */
+    /** Whether a check of the carriers is queued. Links may change by the thousand. */
     private final AtomicBoolean linksChanged = new AtomicBoolean();
 
-    /** Scans that are still due. Below zero, it counts those that were left out. */
-    private final AtomicInteger pollsDue = new AtomicInteger(POLLS_AFTER_CHANGE);
+    /** Polls that must still scan, because something has changed; guarded by this. */
+    private int forcedPolls = POLLS_AFTER_CHANGE;
+
+    /** Polls in a row that were not due to scan; guarded by this. */
+    private int skippedPolls;
 
     private volatile ClusterSpec clusterSpec;
     private volatile ImmutableSet<DatumName> outdated = ImmutableSet.of();
@@ -138,7 +140,7 @@ public final class HostMonitor implements AutoCloseable {
     private ImmutableSet<String> connected = ImmutableSet.of();
 
     /** Whether the last scan lacked an interface, a carrier or a driver. */
-    private boolean isLacking;
+    private boolean hasDefects;
 
     /**
      * Makes a monitor that waits for its first request for a scan.
@@ -171,7 +173,8 @@ public final class HostMonitor implements AutoCloseable {
     }
 
     private static HostFacts interfaceFacts(ClusterSpec spec, LocalNetwork network) {
-        // In this order. A cable that is pulled in between then looks like the cut that it is.
+        // The defects are read first. A cable that is pulled between the two reads then counts as a cut, not as a
+        // defect.
         ImmutableList<Defect> defects = network.defects();
         return new HostFacts(spec.configuration().version(), network.isCutOff(), defects);
     }
@@ -196,14 +199,15 @@ public final class HostMonitor implements AutoCloseable {
                 .build();
     }
 
-    /** Leaves out none of the next regular scans: they may find something new, or somebody wants to know. */
-    public void stayAlert() {
-        pollsDue.set(POLLS_AFTER_CHANGE);
+    /** Makes each of the next polls scan, because the host may have changed, or somebody reads the status. */
+    public synchronized void resetBackoff() {
+        forcedPolls = POLLS_AFTER_CHANGE;
+        skippedPolls = 0;
     }
 
     /** Scans at once if a carrier came or went. */
     public void linksChanged() {
-        stayAlert();
+        resetBackoff();
         if (linksChanged.compareAndSet(false, true)) {
             executor.execute(this::compareCarriers);
         }
@@ -211,7 +215,7 @@ public final class HostMonitor implements AutoCloseable {
 
     /** Scans once after a pause. The future completes when the listener has got the result, or the scan has failed. */
     public CompletableFuture<Void> scanAfter(Duration pause) {
-        stayAlert();
+        resetBackoff();
         return CompletableFuture.runAsync(this::scan, task -> {
             Future<?> unused = executor.schedule(task, pause.toNanos(), TimeUnit.NANOSECONDS);
         });
@@ -227,7 +231,7 @@ public final class HostMonitor implements AutoCloseable {
 
     /** Scans after this pause at the latest, and regularly from then on. */
     public void scanWithin(Duration pause) {
-        stayAlert();
+        resetBackoff();
         pollWithin(pause);
     }
 
@@ -252,17 +256,23 @@ public final class HostMonitor implements AutoCloseable {
         return settledNanos.isPresent();
     }
 
+    /** Counts a poll. Returns whether it must scan even if the host is in order. */
+    private synchronized boolean countPoll() {
+        if (forcedPolls > 0) {
+            forcedPolls--;
+            return true;
+        }
+        skippedPolls = skippedPolls == MAX_SKIPPED_POLLS ? 0 : skippedPolls + 1;
+        return skippedPolls == 0;
+    }
+
     private void poll() {
         boolean isEarly = beginPoll();
         try {
-            int due = pollsDue.getAndUpdate(it -> it == -SKIPPED_POLLS ? 0 : it - 1);
-            if (due > 0
-                    || due == -SKIPPED_POLLS
-                    || isLacking
-                    || !sources.watchRuns().getAsBoolean()) {
+            if (countPoll() || hasDefects || !sources.watchRuns().getAsBoolean()) {
                 scan();
             }
-        } finally { // Also after a bug.
+        } finally { // The polls must go on after an exception.
             if (isEarly) {
                 scanWithin(SETTLE_DELAY);
             } else {
@@ -289,10 +299,10 @@ public final class HostMonitor implements AutoCloseable {
             network = LocalNetwork.read(spec, self, own.get());
         } catch (SocketException e) {
             log.warn(UNREADABLE, e.getMessage());
-            stayAlert();
+            resetBackoff();
             return;
         }
-        // Before the facts, so that a later change of a carrier causes another scan.
+        // The carriers are read before the facts, so that a later change of a carrier causes another scan.
         interfaces = network.interfaces();
         connected = connected(interfaces);
         HostFacts ofInterfaces = interfaceFacts(spec, network);
@@ -307,7 +317,7 @@ public final class HostMonitor implements AutoCloseable {
         }
         Map<String, DriverStatus> drivers = sources.drivers().get();
         List<Defect> failedDrivers = failedDrivers(spec, self, drivers);
-        isLacking = !ofInterfaces.defects().isEmpty() || !failedDrivers.isEmpty();
+        hasDefects = !ofInterfaces.defects().isEmpty() || !failedDrivers.isEmpty();
         ImmutableList<Defect> defects = ImmutableList.<Defect>builder()
                 .addAll(ofInterfaces.defects())
                 .addAll(failedDrivers)

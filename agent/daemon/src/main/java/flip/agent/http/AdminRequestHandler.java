@@ -103,7 +103,7 @@ final class AdminRequestHandler extends SimpleChannelInboundHandler<FullHttpRequ
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        // Not a warning: anybody can break off a connection or a handshake.
+        // This is no warning, because anybody can break off a connection or a handshake.
         log.debug("an HTTP connection failed: {}", cause.toString());
         Connections.abort(context.channel());
     }
@@ -129,7 +129,7 @@ final class AdminRequestHandler extends SimpleChannelInboundHandler<FullHttpRequ
         }
     }
 
-    /** Keeps the connection for a long answer. That is its last, so no later one overtakes it. */
+    /** Reserves the connection for a long answer. It takes no further request, whose answer could overtake this one. */
     private void hold(ChannelHandlerContext context) {
         isLast = true;
         cancelDeadline();

@@ -5,13 +5,13 @@ import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.handler.codec.http.HttpHeaders;
 import jdk.net.ExtendedSocketOptions;
 
-/** Finds out who has sent a request, and whether that client may. */
+/** Identifies the sender of a request, and checks its permission. */
 @FunctionalInterface
 interface Authenticator {
-    /** Only the user of the agent and root can open the socket. The kernel says which it was. */
+    /** Only the user of the agent and root can open the socket. The kernel names the user. */
     Authenticator SOCKET = (channel, headers, required) -> {
         var peer = channel.config().getOption(NioChannelOption.of(ExtendedSocketOptions.SO_PEERCRED));
-        return new Client(peer == null ? "unknown" : peer.user().getName(), "admin", Permission.SOCKET);
+        return new Client(peer == null ? "unknown" : peer.user().getName(), Client.Role.ADMIN, Permission.SOCKET);
     };
 
     /**

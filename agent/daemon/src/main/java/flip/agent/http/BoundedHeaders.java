@@ -18,7 +18,7 @@ final class BoundedHeaders implements HttpHeadersFactory {
         DefaultHttpHeadersFactory factory = DefaultHttpHeadersFactory.headersFactory();
         AtomicInteger count = new AtomicInteger();
         return factory.withNameValidator(name -> {
-                    // Only once: Netty adds Content-Length even to a refused request.
+                    // The limit throws only once, because Netty adds Content-Length even to a refused request.
                     if (count.getAndIncrement() == MAX_HEADERS) {
                         throw new TooLongHttpHeaderException("more than " + MAX_HEADERS + " headers");
                     }

@@ -36,10 +36,10 @@ final class EventStream extends ChannelInboundHandlerAdapter {
     static final Response EMPTY =
             Response.of(200, CONTENT_TYPE, ByteBuffer.allocate(0)).with("x-accel-buffering", "no");
 
-    /** Keeps proxies from closing the stream. It ends when its buffer stays full for so long. */
+    /** Keeps proxies from closing the stream. A stream whose buffer stays full for this time is closed. */
     static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(15);
 
-    /** Events come in bursts, and just when a failover needs the processor. */
+    /** Time for which events are collected. They come in bursts, just when a failover needs the processor. */
     static final Duration BATCH_DELAY = Duration.ofMillis(100);
 
     private static final long NO_EVENT_YET = -1;
@@ -96,7 +96,7 @@ final class EventStream extends ChannelInboundHandlerAdapter {
     private void sendEvents() {
         isScheduled.set(false);
         if (channel.isActive() && !isAuthorized.getAsBoolean()) {
-            Connections.abort(channel); // Its token was revoked.
+            Connections.abort(channel); // The client's token was revoked.
             return;
         }
         if (lastId.get() == NO_EVENT_YET || !channel.isWritable()) {

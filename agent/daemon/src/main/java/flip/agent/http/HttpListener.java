@@ -60,7 +60,7 @@ public final class HttpListener implements AutoCloseable {
     private final WrongTokens wrongTokens = new WrongTokens(System::nanoTime);
     private final EventLoopGroup group = Connections.newEventLoop("flip-http");
 
-    /** Not the thread of the requests, because a disk may hang. */
+    /** Reads the files on a thread of its own, because a disk may hang. */
     private final ScheduledExecutorService refresher = Threads.scheduler("flip-http-files");
 
     private volatile Tokens tokens = Tokens.NONE;
@@ -78,7 +78,7 @@ public final class HttpListener implements AutoCloseable {
 
     /** Starts to listen, in the background. Tokens that are not configured are made in {@code dataDir}. */
     public static HttpListener start(HttpSettings settings, Path dataDir, AdminService service) {
-        // Otherwise one connection can ask for handshakes without end.
+        // Without this property, one connection can ask for handshakes without end.
         System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
         HttpListener listener = new HttpListener(settings, dataDir, service);
         Future<?> unused = listener.refresher.scheduleWithFixedDelay(
@@ -95,7 +95,7 @@ public final class HttpListener implements AutoCloseable {
         return wrongTokens.count();
     }
 
-    /** What the last refresh found wrong. Does not block. */
+    /** Returns the problems that the last refresh found. Does not block. */
     public List<Problem> problems() {
         return problems;
     }
@@ -122,7 +122,7 @@ public final class HttpListener implements AutoCloseable {
             if (listening.isEmpty() && (settings.tls().isEmpty() || certificate.isPresent())) {
                 bind(found);
             }
-        } catch (RuntimeException e) { // It would end the refreshes, and leave revoked tokens valid.
+        } catch (RuntimeException e) { // An exception would end the refreshes, and leave revoked tokens valid.
             found.add(unavailable(e.toString()));
         }
         found.stream().filter(it -> !problems.contains(it)).forEach(HttpListener::publish);
@@ -187,7 +187,7 @@ public final class HttpListener implements AutoCloseable {
             String fault = now.isAfter(until) ? " expired at " + until : " is not valid before " + from;
             return Optional.of(Problem.of(ProblemCode.CERTIFICATE_EXPIRED, subject + fault));
         }
-        // A certificate that lasts for days is not late until its last tenth.
+        // A short-lived certificate gets a warning only in the last tenth of its life.
         Duration notice =
                 Comparators.min(MAX_EXPIRY_NOTICE, Duration.between(from, until).dividedBy(10));
         return now.isAfter(until.minus(notice))

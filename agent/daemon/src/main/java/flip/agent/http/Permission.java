@@ -1,6 +1,6 @@
 package flip.agent.http;
 
-/** What a route requires, or a client has. Each permission includes those before it. */
+/** Level of access that a route requires, or that a client has. Each permission includes those before it. */
 enum Permission {
     /** Everybody has it. */
     PUBLIC,

@@ -9,7 +9,9 @@ import java.util.Map;
  * oldest one is closed. Only on the thread of their listener.
  */
 final class ResponseBacklog {
-    /** Some statuses of thousands of data. One answer is always allowed, however long it is. */
+    /**
+     * Room for several status reports with thousands of addresses. One answer is always allowed, however long it is.
+     */
     private static final int MAX_BYTES = 8 * 1024 * 1024;
 
     /** Memory of an answer without its body. */

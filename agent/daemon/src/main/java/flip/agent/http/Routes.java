@@ -83,7 +83,7 @@ final class Routes {
 
     private Response health(Request request) {
         StatusReport report = service.status();
-        // Not by the verdict: for one missing datum, a load balancer would drop every server.
+        // Only the quorum counts. By the verdict, one missing address would make a load balancer drop every server.
         boolean hasQuorum =
                 report.epoch() > 0 && report.quorum().have() >= report.quorum().need();
         return verdict(
@@ -119,7 +119,7 @@ final class Routes {
 
     private static Response whoami(Request request) {
         return Response.ok(ImmutableMap.of(
-                "name", request.client().name(), "role", request.client().role()));
+                "name", request.client().name(), "role", request.client().role().label()));
     }
 
     private Reply events(Request request) {

@@ -111,7 +111,7 @@ record ServerCertificate(SslContext context, X509Certificate leaf) {
         }
     }
 
-    /** A renewal replaces the two files one after the other. Half of it must not be used. */
+    /** Tells whether the key belongs to the certificate. During a renewal, only one of the two files may be new. */
     private static boolean isPair(PrivateKey key, X509Certificate leaf) throws GeneralSecurityException {
         Signature signature = Signature.getInstance(
                 switch (key.getAlgorithm()) {

@@ -40,7 +40,7 @@ final class TokenAuthenticator implements Authenticator {
         Matcher bearer = BEARER.matcher(headers.get("authorization", ""));
         String token = isConfidential && bearer.matches() ? bearer.group(1) : "";
         Client client = identify(peer, token, headers);
-        // Also on open routes: /health tells more to a right token, so a guesser could try there.
+        // Open routes count, too: /health tells more to a valid token, so an attacker could guess there.
         if (client.isAnonymous() && !token.isEmpty()) {
             wrongTokens.add(client.name());
         }
@@ -70,16 +70,16 @@ final class TokenAuthenticator implements Authenticator {
         Tokens valid = tokens.get();
         // The read token comes first: if both files have the same token, it may only read.
         if (matches(token, valid.read())) {
-            return new Client("read-token(" + address + ")", "reader", Permission.READ);
+            return new Client("read-token(" + address + ")", Client.Role.READER, Permission.READ);
         }
         if (matches(token, valid.admin())) {
-            return new Client("admin-token(" + address + ")", "admin", Permission.WRITE);
+            return new Client("admin-token(" + address + ")", Client.Role.ADMIN, Permission.WRITE);
         }
         boolean mayRead = token.isEmpty()
                 && peer.isLoopbackAddress()
                 && isLoopbackName(headers.get("host", ""))
                 && PROXY_HEADERS.stream().noneMatch(headers::contains);
-        return new Client(address, Client.ANONYMOUS, mayRead ? Permission.READ : Permission.PUBLIC);
+        return new Client(address, Client.Role.ANONYMOUS, mayRead ? Permission.READ : Permission.PUBLIC);
     }
 
     /** Compares in a time that tells nothing about the valid token. */

@@ -60,19 +60,19 @@ final class DatagramSockets {
     static final int MAX_COSTLY_FORGERIES = 4;
 
     /** Kernel's receive buffer. It has room for some hundred datagrams, and drops more. */
-    private static final int INBOX_BYTES = 256 * 1024;
+    private static final int RECEIVE_BUFFER_BYTES = 256 * 1024;
 
     /**
      * Kernel's send buffer. For seconds, packets to servers that are switched off stay in it. The kernel may give less.
      */
-    private static final int OUTBOX_BYTES = 1024 * 1024;
+    private static final int SEND_BUFFER_BYTES = 1024 * 1024;
 
     private static final Logger log = LoggerFactory.getLogger(DatagramSockets.class);
 
     private final IoEventLoop loop;
     private final InetSocketAddress at;
-    private final PacketHandler payloadIntake;
-    private final NetworkEventLog counts;
+    private final PacketHandler packetHandler;
+    private final NetworkEventLog eventLog;
     private final DatagramChannel shared;
     private final Map<InetSocketAddress, DatagramChannel> ofServers = new HashMap<>();
 
@@ -98,32 +98,32 @@ final class DatagramSockets {
     private int costlyForgeries;
 
     /** Sockets of servers on which a forged datagram has arrived. Only these skip any. */
-    private final Set<DatagramChannel> abused = Collections.newSetFromMap(new WeakHashMap<>());
+    private final Set<DatagramChannel> withForgeries = Collections.newSetFromMap(new WeakHashMap<>());
 
     /** Opens the shared socket. Any thread may call this. */
-    DatagramSockets(IoEventLoop loop, InetSocketAddress at, PacketHandler payloadIntake, NetworkEventLog counts)
+    DatagramSockets(IoEventLoop loop, InetSocketAddress at, PacketHandler packetHandler, NetworkEventLog eventLog)
             throws PortBindException {
-        this(loop, at, payloadIntake, counts, false);
+        this(loop, at, packetHandler, eventLog, false);
     }
 
     private DatagramSockets(
             IoEventLoop loop,
             InetSocketAddress at,
-            PacketHandler payloadIntake,
-            NetworkEventLog counts,
-            boolean hasPort)
+            PacketHandler packetHandler,
+            NetworkEventLog eventLog,
+            boolean ownsPort)
             throws PortBindException {
         this.loop = loop;
         this.at = at;
-        this.payloadIntake = payloadIntake;
-        this.counts = counts;
+        this.packetHandler = packetHandler;
+        this.eventLog = eventLog;
         try {
             // The port is shared only after the bind, so a second agent still finds it in use.
-            // Other users may still get at a high port.
-            shared = open(socket -> socket.setOption(StandardSocketOptions.SO_REUSEPORT, hasPort)
+            // Other users may still bind a high port.
+            shared = open(socket -> socket.setOption(StandardSocketOptions.SO_REUSEPORT, ownsPort)
                     .bind(at)
                     .setOption(StandardSocketOptions.SO_REUSEPORT, true)
-                    .setOption(StandardSocketOptions.SO_SNDBUF, OUTBOX_BYTES));
+                    .setOption(StandardSocketOptions.SO_SNDBUF, SEND_BUFFER_BYTES));
         } catch (IOException | UnsupportedOperationException e) {
             throw PortBindException.of("udp", at, e);
         }
@@ -158,7 +158,8 @@ final class DatagramSockets {
 
     /** Opens the sockets that replace these, and closes these. After a failure, these stay open. */
     DatagramSockets moveTo(InetSocketAddress next) throws PortBindException {
-        DatagramSockets opened = new DatagramSockets(loop, next, payloadIntake, counts, next.getPort() == at.getPort());
+        DatagramSockets opened =
+                new DatagramSockets(loop, next, packetHandler, eventLog, next.getPort() == at.getPort());
         close();
         return opened;
     }
@@ -182,12 +183,12 @@ final class DatagramSockets {
             DatagramChannel opened = open(socket -> socket.setOption(StandardSocketOptions.SO_REUSEPORT, listensOnAll)
                     .bind(new InetSocketAddress(address, at.getPort()))
                     .setOption(StandardSocketOptions.SO_REUSEPORT, true)
-                    .setOption(StandardSocketOptions.SO_SNDBUF, OUTBOX_BYTES));
+                    .setOption(StandardSocketOptions.SO_SNDBUF, SEND_BUFFER_BYTES));
             ofSources.put(address, opened);
             listen(opened);
         } catch (IOException | UnsupportedAddressTypeException e) {
             // The interface may be missing, or an IPv6 address too new. The caller tries again.
-            counts.count(NetworkEvent.BIND_FAILED, new InetSocketAddress(address, at.getPort()));
+            eventLog.count(NetworkEvent.BIND_FAILED, new InetSocketAddress(address, at.getPort()));
             log.debug("cannot listen on {}: {}", address, e.toString());
         }
     }
@@ -270,7 +271,10 @@ final class DatagramSockets {
         }
     }
 
-    /** Until it is connected, a new socket takes datagrams of others. So a trial comes first. */
+    /**
+     * Tries the route with a spare socket. Until it is connected, a socket on the agent's port would take other
+     * servers' datagrams.
+     */
     private void requireRoute(InetSocketAddress server) throws IOException {
         try {
             open(trial -> trial.bind(new InetSocketAddress(sourceFor(server), 0))
@@ -290,7 +294,8 @@ final class DatagramSockets {
         DatagramChannel socket = DatagramChannel.open(
                 at.getAddress() instanceof Inet4Address ? StandardProtocolFamily.INET : StandardProtocolFamily.INET6);
         try {
-            socket.setOption(StandardSocketOptions.SO_RCVBUF, INBOX_BYTES).configureBlocking(false);
+            socket.setOption(StandardSocketOptions.SO_RCVBUF, RECEIVE_BUFFER_BYTES)
+                    .configureBlocking(false);
             setup.of(socket);
             return socket;
         } catch (IOException | RuntimeException e) {
@@ -311,16 +316,16 @@ final class DatagramSockets {
     }
 
     /**
-     * Reads what waits. An error does not end that: a connected socket reports each ICMP message, and anybody can forge
-     * those. Netty's own channel would read nothing else meanwhile.
+     * Reads the waiting datagrams. An error does not end the reads: a connected socket reports each ICMP message, and
+     * anybody can forge those. Netty's own channel would read nothing else meanwhile.
      */
     private void read(DatagramChannel socket, SelectionKey key) {
         boolean isShared = socket == shared || ofSources.containsValue(socket);
         if (beforeTimers == 0) {
             loop.execute(() -> beforeTimers = 0);
         }
-        int most = beforeTimers < MAX_BEFORE_TIMERS ? MAX_CONSECUTIVE_READS : 1;
-        for (int reads = 0; reads < most; reads++) {
+        int maxReads = beforeTimers < MAX_BEFORE_TIMERS ? MAX_CONSECUTIVE_READS : 1;
+        for (int reads = 0; reads < maxReads; reads++) {
             if (beforeTimers++ % MAX_CONSECUTIVE_READS == 0) {
                 costlyForgeries = 0;
             }
@@ -329,7 +334,7 @@ final class DatagramSockets {
                     // The kernel wakes the loop for a datagram with a wrong checksum, and then
                     // drops it.
                     if (reads == 0 && isShared && isTurnUsedUp()) {
-                        counts.count(NetworkEvent.DAMAGED_FLOOD, at);
+                        eventLog.count(NetworkEvent.DAMAGED_FLOOD, at);
                         pause(key);
                     }
                     return;
@@ -337,7 +342,7 @@ final class DatagramSockets {
                 byte[] datagram = new byte[buffer.flip().remaining()];
                 buffer.get(datagram);
                 if (isShared) {
-                    payloadIntake.received(from, datagram);
+                    packetHandler.received(from, datagram);
                 } else {
                     openUnlessBehind(socket, from, datagram);
                 }
@@ -345,13 +350,13 @@ final class DatagramSockets {
                     return; // The answer found that an address has changed, and closed this socket.
                 }
                 if (isShared && isTurnUsedUp()) {
-                    counts.count(NetworkEvent.FLOOD, from);
+                    eventLog.count(NetworkEvent.FLOOD, from);
                     pause(key);
                     return;
                 }
             } catch (IOException e) {
                 if (isShared) {
-                    counts.count(NetworkEvent.RECEIVE_FAILED, at);
+                    eventLog.count(NetworkEvent.RECEIVE_FAILED, at);
                 }
             }
         }
@@ -359,12 +364,12 @@ final class DatagramSockets {
 
     /** Skips costly datagrams while forged ones queue up. So pings and acks are still read. */
     private void openUnlessBehind(DatagramChannel socket, InetSocketAddress from, byte[] datagram) {
-        boolean costly = payloadIntake.isCostly(datagram);
-        if (costly && costlyForgeries >= MAX_COSTLY_FORGERIES && abused.contains(socket)) {
-            counts.count(NetworkEvent.SKIPPED, from);
-        } else if (!payloadIntake.received(from, datagram) && costly) {
+        boolean costly = packetHandler.isCostly(datagram);
+        if (costly && costlyForgeries >= MAX_COSTLY_FORGERIES && withForgeries.contains(socket)) {
+            eventLog.count(NetworkEvent.SKIPPED, from);
+        } else if (!packetHandler.received(from, datagram) && costly) {
             costlyForgeries++;
-            abused.add(socket);
+            withForgeries.add(socket);
         }
     }
 

@@ -28,7 +28,7 @@ final class FrameOpener {
     private static final int BATCH_BYTES = 64 * 1024;
 
     private final Executor loop;
-    private final PacketHandler payloadIntake;
+    private final PacketHandler packetHandler;
     private final Deque<Frame> ofServers = new ArrayDeque<>();
     private final Deque<Frame> ofStrangers = new ArrayDeque<>();
     private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
@@ -38,7 +38,7 @@ final class FrameOpener {
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(1),
             Threads.factory("flip-frames"),
-            new ThreadPoolExecutor.DiscardPolicy()); // Only after the close.
+            new ThreadPoolExecutor.DiscardPolicy()); // A task is rejected only after close().
 
     /** Only the thread of the frames calls it. */
     private Opener opener;
@@ -52,10 +52,10 @@ final class FrameOpener {
         }
     }
 
-    FrameOpener(Executor loop, KeyRing keys, PacketHandler payloadIntake) {
+    FrameOpener(Executor loop, KeyRing keys, PacketHandler packetHandler) {
         this.loop = loop;
         this.opener = new Opener(keys);
-        this.payloadIntake = payloadIntake;
+        this.packetHandler = packetHandler;
         thread.prestartCoreThread(); // Later the host may have no thread left.
     }
 
@@ -101,7 +101,7 @@ final class FrameOpener {
             return;
         }
         Opener used = opener;
-        thread.execute(() -> backOnTheLoop(opened(batch, used)));
+        thread.execute(() -> runOnLoop(opened(batch, used)));
     }
 
     /** Runs on the thread of the frames. Returns the task that remains for the event loop. */
@@ -118,7 +118,7 @@ final class FrameOpener {
         }
     }
 
-    private void backOnTheLoop(Runnable task) {
+    private void runOnLoop(Runnable task) {
         try {
             loop.execute(PacketHandler.guarded(task));
         } catch (RejectedExecutionException loopHasEnded) {
@@ -132,7 +132,7 @@ final class FrameOpener {
                 open(batch.subList(at, batch.size()));
                 return;
             }
-            payloadIntake.opened(batch.get(at).from(), Transport.CONNECTION, results.get(at));
+            packetHandler.opened(batch.get(at).from(), Transport.CONNECTION, results.get(at));
         }
         open(nextBatch());
     }

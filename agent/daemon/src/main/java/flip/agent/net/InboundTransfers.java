@@ -45,10 +45,10 @@ final class InboundTransfers extends ChannelInitializer<SocketChannel> {
     private static final int MAX_CONSECUTIVE_BYTES = 16 * 1024;
 
     private final FrameOpener frameOpener;
-    private final NetworkEventLog counts;
+    private final NetworkEventLog eventLog;
     private final Duration timeout;
     private final Predicate<InetAddress> isOfServer;
-    private final Set<Arrival> open = new LinkedHashSet<>();
+    private final Set<Connection> open = new LinkedHashSet<>();
 
     /** Bytes in this second, by the address of the server. Strangers have none. */
     private final Map<Optional<InetAddress>, Long> bytes = new HashMap<>();
@@ -56,10 +56,10 @@ final class InboundTransfers extends ChannelInitializer<SocketChannel> {
     private long secondNanos = System.nanoTime();
 
     InboundTransfers(
-            FrameOpener frameOpener, NetworkEventLog counts, Duration timeout, Predicate<InetAddress> isOfServer) {
+            FrameOpener frameOpener, NetworkEventLog eventLog, Duration timeout, Predicate<InetAddress> isOfServer) {
         this.isOfServer = isOfServer;
         this.frameOpener = frameOpener;
-        this.counts = counts;
+        this.eventLog = eventLog;
         this.timeout = timeout;
     }
 
@@ -68,17 +68,17 @@ final class InboundTransfers extends ChannelInitializer<SocketChannel> {
         InetSocketAddress from = channel.remoteAddress();
         if (from == null) {
             // The connection is closed already, so its source is unknown.
-            counts.count(NetworkEvent.CONNECTION_CUT);
+            eventLog.count(NetworkEvent.CONNECTION_CUT);
             channel.close();
             return;
         }
-        Arrival arrival = new Arrival(channel, from);
-        admit(channel, arrival);
-        makeRoom(arrival);
+        Connection connection = new Connection(channel, from);
+        admit(channel, connection);
+        makeRoom(connection);
     }
 
     void close() {
-        List.copyOf(open).forEach(arrival -> arrival.channel.close());
+        List.copyOf(open).forEach(connection -> connection.channel.close());
     }
 
     /**
@@ -90,60 +90,61 @@ final class InboundTransfers extends ChannelInitializer<SocketChannel> {
     }
 
     /**
-     * Keeps the limits. One source may have half of the connections, and two thirds of the memory. Among servers the
-     * oldest connections give way. Any user of their hosts can open idle ones, while a real transfer is over in a
-     * moment.
+     * Keeps the limits. One source may have half of the connections, and two thirds of the memory. Among servers, the
+     * oldest connection is closed first. Any user of a server's host can open idle connections, while a real transfer
+     * is over in a moment.
      */
-    private void makeRoom(Arrival arrival) {
-        while (!arrival.ended) {
-            List<Arrival> alike = open.stream()
-                    .filter(other -> !other.ended && other.ofServer == arrival.ofServer)
+    private void makeRoom(Connection connection) {
+        while (!connection.ended) {
+            List<Connection> sameClass = open.stream()
+                    .filter(other -> !other.ended && other.ofServer == connection.ofServer)
                     .toList();
-            List<Arrival> ofSource = alike.stream()
-                    .filter(other -> Arrays.equals(other.source, arrival.source))
+            List<Connection> ofSource = sameClass.stream()
+                    .filter(other -> Arrays.equals(other.source, connection.source))
                     .toList();
             boolean isSourceOver = exceeds(ofSource, MAX_CONNECTIONS / 2, MAX_HELD_BYTES / 3 * 2);
-            if (!isSourceOver && !exceeds(alike, MAX_CONNECTIONS, MAX_HELD_BYTES)) {
+            if (!isSourceOver && !exceeds(sameClass, MAX_CONNECTIONS, MAX_HELD_BYTES)) {
                 return;
             }
-            Arrival oldest = (isSourceOver ? ofSource : alike).get(0);
-            (arrival.ofServer ? oldest : arrival).end(NetworkEvent.CONNECTION_REFUSED);
+            Connection oldest = (isSourceOver ? ofSource : sameClass).get(0);
+            (connection.ofServer ? oldest : connection).end(NetworkEvent.CONNECTION_REFUSED);
         }
     }
 
     /** Counts bytes that have arrived, and tells whether they are too many for this second. */
-    private boolean isTooFast(Arrival arrival, long more) {
+    private boolean isTooFast(Connection connection, long more) {
         long now = System.nanoTime();
         if (now - secondNanos >= TimeUnit.SECONDS.toNanos(1)) {
             secondNanos = now;
             bytes.clear();
         }
-        Optional<InetAddress> server = arrival.ofServer ? Optional.of(arrival.from.getAddress()) : Optional.empty();
+        Optional<InetAddress> server =
+                connection.ofServer ? Optional.of(connection.from.getAddress()) : Optional.empty();
         return bytes.merge(server, more, Long::sum) > MAX_BYTES_PER_SECOND;
     }
 
-    private static boolean exceeds(Collection<Arrival> arrivals, int connections, int bytes) {
-        return arrivals.size() > connections
-                || arrivals.stream().mapToLong(each -> each.frame.heldBytes()).sum() > bytes;
+    private static boolean exceeds(Collection<Connection> all, int connections, int bytes) {
+        return all.size() > connections
+                || all.stream().mapToLong(each -> each.frame.heldBytes()).sum() > bytes;
     }
 
-    private void admit(SocketChannel channel, Arrival arrival) {
-        open.add(arrival);
+    private void admit(SocketChannel channel, Connection connection) {
+        open.add(connection);
         // One deadline for the whole connection. Single bytes now and then do not keep it open.
         Future<?> deadline = channel.eventLoop()
-                .schedule(PacketHandler.guarded(arrival::timedOut), timeout.toMillis(), TimeUnit.MILLISECONDS);
+                .schedule(PacketHandler.guarded(connection::timedOut), timeout.toMillis(), TimeUnit.MILLISECONDS);
         channel.closeFuture().addListener(closed -> {
             deadline.cancel(false);
-            open.remove(arrival);
-            arrival.end(NetworkEvent.CONNECTION_CUT);
+            open.remove(connection);
+            connection.end(NetworkEvent.CONNECTION_CUT);
         });
         channel.config()
                 .setRecvByteBufAllocator(new FixedRecvByteBufAllocator(MAX_CONSECUTIVE_BYTES).maxMessagesPerRead(1));
-        channel.pipeline().addLast(arrival);
+        channel.pipeline().addLast(connection);
     }
 
     /** One connection. */
-    private final class Arrival extends SimpleChannelInboundHandler<ByteBuf> {
+    private final class Connection extends SimpleChannelInboundHandler<ByteBuf> {
         private final Channel channel;
         private final InetSocketAddress from;
         private final boolean ofServer;
@@ -153,7 +154,7 @@ final class InboundTransfers extends ChannelInitializer<SocketChannel> {
         /** True once the end of this connection was counted. */
         private boolean ended;
 
-        Arrival(Channel channel, InetSocketAddress from) {
+        Connection(Channel channel, InetSocketAddress from) {
             this.channel = channel;
             this.from = from;
             this.ofServer = isOfServer.test(from.getAddress());
@@ -190,7 +191,7 @@ final class InboundTransfers extends ChannelInitializer<SocketChannel> {
         void end(NetworkEvent why) {
             if (!ended) {
                 ended = true;
-                counts.count(why, from);
+                eventLog.count(why, from);
                 channel.close();
             }
         }

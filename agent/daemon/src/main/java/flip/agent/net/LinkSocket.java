@@ -26,8 +26,8 @@ public final class LinkSocket implements AutoCloseable {
     private static final int BUFFER_BYTES = 512 * 1024;
 
     /**
-     * Most that a short datagram takes of that: half a page, and the kernel's notes. The kernel doubles what is asked
-     * for.
+     * Share of that buffer that a short datagram takes at most: half a page and the kernel's metadata. The figure is
+     * halved, because the kernel doubles the buffer.
      */
     private static final int BYTES_PER_DATAGRAM = 2304 / 2;
 
@@ -42,7 +42,7 @@ public final class LinkSocket implements AutoCloseable {
     /** Number of waiting datagrams from which the kernel may drop some. */
     private final int capacity;
 
-    // Since the last batch.
+    // These three fields cover the time since the last batch.
     private List<byte[]> wanted = new ArrayList<>();
     private boolean hasDropped;
     private int reads;
@@ -89,7 +89,7 @@ public final class LinkSocket implements AutoCloseable {
      * @throws IOException if the source is not usable yet, or a firewall of this host refuses
      */
     public void send(byte[] datagram) throws IOException {
-        // Not earlier: an IPv6 address cannot be bound for a second after the carrier came.
+        // The socket binds late, because an IPv6 address cannot be bound for a second after the carrier came.
         if (sender.getLocalAddress() == null) {
             sender.setOption(StandardSocketOptions.IP_MULTICAST_LOOP, false)
                     .bind(source)

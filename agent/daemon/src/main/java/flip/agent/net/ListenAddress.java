@@ -31,7 +31,7 @@ public final class ListenAddress {
      * Returns where a member of a cluster listens. It looks up no name. If the host has no address of the server, that
      * is all addresses: the others may know a new one that this server has not heard of.
      *
-     * @param bind the key of that name, which wins
+     * @param bind the key {@code bind}, which overrides the rest
      * @param self this server in the configuration in force
      * @param present address on which the agent listens now, or the last address of its name
      */

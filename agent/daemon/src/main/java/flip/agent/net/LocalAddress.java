@@ -10,8 +10,8 @@ import java.util.function.Supplier;
 /** Address at which the others reach this agent. The host may lose it. Thread-safe. */
 final class LocalAddress {
     /**
-     * Time for which the host's answer is kept. A question lists all addresses, which takes 10 ms with 3,000 of them.
-     * Each failed send asks, and a recorded ping from port 0 causes one.
+     * Time for which the result is cached. A check lists all addresses, which takes 10 ms with 3,000 of them. Each
+     * failed send needs the result, and an attacker can make sends fail with a recorded ping from port 0.
      */
     private static final Duration CACHE_TTL = Duration.ofSeconds(1);
 
@@ -24,7 +24,7 @@ final class LocalAddress {
     }
 
     /** Reason why no server can reach this one any more; empty while the host has the address. */
-    Optional<String> trouble() {
+    Optional<String> problem() {
         return isHere.get()
                 ? Optional.empty()
                 : Optional.of(address.getHostAddress()

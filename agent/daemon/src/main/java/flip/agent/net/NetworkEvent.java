@@ -45,7 +45,7 @@ public enum NetworkEvent {
     BIND_FAILED("attempt", "at", "to listen failed (has this host that address, and is the port free?)"),
     RECEIVE_FAILED("attempt", "at", "to receive failed: the system reported an error");
 
-    private final String thing;
+    private final String noun;
     private final String preposition;
     private final String logText;
 
@@ -53,8 +53,8 @@ public enum NetworkEvent {
         this("", "", "");
     }
 
-    NetworkEvent(String thing, String preposition, String logText) {
-        this.thing = thing;
+    NetworkEvent(String noun, String preposition, String logText) {
+        this.noun = noun;
         this.preposition = preposition;
         this.logText = logText;
     }
@@ -64,8 +64,8 @@ public enum NetworkEvent {
         if (logText.isEmpty()) {
             return Optional.empty();
         }
-        String things = count == 1 ? thing : thing + "s";
-        return Optional.of(count + " " + things + " " + preposition + " " + peers + " " + logText);
+        String nouns = count == 1 ? noun : noun + "s";
+        return Optional.of(count + " " + nouns + " " + preposition + " " + peers + " " + logText);
     }
 
     /** Name in JSON and in metrics. */

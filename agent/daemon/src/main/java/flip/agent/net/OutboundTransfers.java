@@ -50,19 +50,22 @@ final class OutboundTransfers {
     static final int SEND_BUFFER_BYTES = 64 * 1024;
 
     private final EventLoop loop;
-    private final NetworkEventLog counts;
+    private final NetworkEventLog eventLog;
     private final Duration timeout;
     private final Function<InetSocketAddress, InetAddress> source;
-    private final Map<Transfer, Channel> underWay = new LinkedHashMap<>();
+    private final Map<Transfer, Channel> inFlight = new LinkedHashMap<>();
 
     /** When a transfer to an address last failed. Datagrams may arrive where TCP does not. */
     private final Map<InetSocketAddress, Long> failedNanos = new HashMap<>();
 
     /** Sends from the address that {@code source} names for each receiver, even on a host with many. */
     OutboundTransfers(
-            EventLoop loop, NetworkEventLog counts, Duration timeout, Function<InetSocketAddress, InetAddress> source) {
+            EventLoop loop,
+            NetworkEventLog eventLog,
+            Duration timeout,
+            Function<InetSocketAddress, InetAddress> source) {
         this.loop = loop;
-        this.counts = counts;
+        this.eventLog = eventLog;
         this.timeout = timeout;
         this.source = source;
     }
@@ -73,16 +76,16 @@ final class OutboundTransfers {
      */
     void send(List<InetSocketAddress> addresses, byte[] payload, boolean listed, Sealer sealer) {
         int bytes = payload.length + Sealer.OVERHEAD_BYTES;
-        List<Transfer> alike =
-                underWay.keySet().stream().filter(it -> it.listed == listed).toList();
-        List<Transfer> toServer = alike.stream()
+        List<Transfer> sameClass =
+                inFlight.keySet().stream().filter(it -> it.listed == listed).toList();
+        List<Transfer> toServer = sameClass.stream()
                 .filter(it -> !listed || addresses.contains(it.to))
                 .toList();
-        if (alike.size() >= MAX_TRANSFERS
-                || heldBytes(alike) + bytes > MAX_HELD_BYTES
+        if (sameClass.size() >= MAX_TRANSFERS
+                || heldBytes(sameClass) + bytes > MAX_HELD_BYTES
                 || toServer.size() >= MAX_TRANSFERS_PER_SERVER
                 || heldBytes(toServer) + bytes > MAX_HELD_BYTES / 2) {
-            counts.count(NetworkEvent.TRANSFER_DROPPED, addresses.get(0));
+            eventLog.count(NetworkEvent.TRANSFER_DROPPED, addresses.get(0));
             return;
         }
         failedNanos.values().removeIf(at -> System.nanoTime() - at > FAILURE_RETENTION.toNanos());
@@ -98,7 +101,7 @@ final class OutboundTransfers {
     }
 
     void close() {
-        List.copyOf(underWay.keySet()).forEach(it -> it.end(NetworkEvent.TRANSFER_FAILED));
+        List.copyOf(inFlight.keySet()).forEach(it -> it.end(NetworkEvent.TRANSFER_FAILED));
     }
 
     /** One frame, and the connection that carries it. */
@@ -126,7 +129,7 @@ final class OutboundTransfers {
             InetSocketAddress local = new InetSocketAddress(source.apply(to), 0);
             ChannelFuture connected =
                     local.getAddress().isAnyLocalAddress() ? bootstrap.connect(to) : bootstrap.connect(to, local);
-            underWay.put(this, connected.channel());
+            inFlight.put(this, connected.channel());
             Future<?> deadline =
                     loop.schedule(PacketHandler.guarded(this::fail), timeout.toMillis(), TimeUnit.MILLISECONDS);
             connected.channel().closeFuture().addListener(closed -> deadline.cancel(false));
@@ -172,7 +175,7 @@ final class OutboundTransfers {
         }
 
         void fail() {
-            boolean retries = underWay.containsKey(this) && !fallbacks.isEmpty();
+            boolean retries = inFlight.containsKey(this) && !fallbacks.isEmpty();
             end(NetworkEvent.TRANSFER_FAILED);
             if (retries) {
                 failedNanos.put(to, System.nanoTime());
@@ -182,14 +185,14 @@ final class OutboundTransfers {
 
         /** Ends the transfer. Only the first call counts. */
         private void end(NetworkEvent how) {
-            Channel channel = underWay.remove(this);
+            Channel channel = inFlight.remove(this);
             if (channel == null) {
                 return;
             }
             if (how == NetworkEvent.TRANSFER_SENT) {
-                counts.count(how);
+                eventLog.count(how);
             } else {
-                counts.count(how, to);
+                eventLog.count(how, to);
             }
             if (channel.isRegistered()) {
                 channel.close();

@@ -15,17 +15,17 @@ final class PacketHandler {
 
     private final Opener opener;
     private final PayloadReceiver payloadReceiver;
-    private final NetworkEventLog counts;
+    private final NetworkEventLog eventLog;
 
     private Set<InetSocketAddress> servers = Set.of();
 
     /** When the last datagram came from a server's address, if no key of this server has opened it. */
     private final Map<InetSocketAddress, Long> otherKeyNanos = new HashMap<>();
 
-    PacketHandler(Opener opener, PayloadReceiver payloadReceiver, NetworkEventLog counts) {
+    PacketHandler(Opener opener, PayloadReceiver payloadReceiver, NetworkEventLog eventLog) {
         this.opener = opener;
         this.payloadReceiver = payloadReceiver;
-        this.counts = counts;
+        this.eventLog = eventLog;
     }
 
     /** Takes the addresses of the servers. Nothing is remembered of other senders. */
@@ -55,7 +55,7 @@ final class PacketHandler {
     void opened(InetSocketAddress from, Transport way, OpenResult openResult) {
         boolean datagram = way == Transport.DATAGRAM;
         if (openResult instanceof OpenResult.Refused refused) {
-            counts.count(refused.why(), from);
+            eventLog.count(refused.why(), from);
             boolean isOtherKey = refused.why() == NetworkEvent.REFUSED_UNKNOWN_KEY
                     || refused.why() == NetworkEvent.REFUSED_NOT_AUTHENTIC;
             if (isOtherKey && servers.contains(from)) {
@@ -63,7 +63,7 @@ final class PacketHandler {
             }
         } else if (openResult instanceof OpenResult.Payload payload) {
             otherKeyNanos.remove(from);
-            counts.count(datagram ? NetworkEvent.DATAGRAM_RECEIVED : NetworkEvent.TRANSFER_RECEIVED);
+            eventLog.count(datagram ? NetworkEvent.DATAGRAM_RECEIVED : NetworkEvent.TRANSFER_RECEIVED);
             payloadReceiver.received(from, way, payload.bytes());
         }
     }

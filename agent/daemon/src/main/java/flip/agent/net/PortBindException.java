@@ -50,7 +50,7 @@ public final class PortBindException extends IOException {
         try {
             return address.isAnyLocalAddress() || NetworkInterface.getByInetAddress(address) != null;
         } catch (SocketException e) {
-            return true; // The system does not tell, so another error must do.
+            return true; // Without the list of interfaces, the caller looks for another reason.
         }
     }
 

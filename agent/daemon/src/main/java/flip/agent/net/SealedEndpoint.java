@@ -47,8 +47,8 @@ public final class SealedEndpoint implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SealedEndpoint.class);
 
     private final EventLoop loop;
-    private final PacketHandler payloadIntake;
-    private final NetworkEventLog counts = new NetworkEventLog(System::nanoTime, log::warn);
+    private final PacketHandler packetHandler;
+    private final NetworkEventLog eventLog = new NetworkEventLog(System::nanoTime, log::warn);
     private final Opener opener;
 
     private final FrameOpener frameOpener;
@@ -84,12 +84,12 @@ public final class SealedEndpoint implements AutoCloseable {
         this.sealer = new Sealer(keys, new SecureRandom());
         this.opener = new Opener(keys);
         warmUp(sealer, opener);
-        this.payloadIntake = new PacketHandler(opener, payloadReceiver, counts);
-        this.udp = new DatagramSockets((IoEventLoop) loop, at, payloadIntake, counts);
-        this.frameOpener = new FrameOpener(loop, keys, payloadIntake);
+        this.packetHandler = new PacketHandler(opener, payloadReceiver, eventLog);
+        this.udp = new DatagramSockets((IoEventLoop) loop, at, packetHandler, eventLog);
+        this.frameOpener = new FrameOpener(loop, keys, packetHandler);
         this.inboundTransfers =
-                new InboundTransfers(frameOpener, counts, transferTimeout, address -> udp.isOfServer(address));
-        this.outboundTransfers = new OutboundTransfers(loop, counts, transferTimeout, to -> udp.sourceFor(to));
+                new InboundTransfers(frameOpener, eventLog, transferTimeout, address -> udp.isOfServer(address));
+        this.outboundTransfers = new OutboundTransfers(loop, eventLog, transferTimeout, to -> udp.sourceFor(to));
 
         try {
             tcp.put(at, awaitBound("tcp", connections().bind(at)));
@@ -100,7 +100,7 @@ public final class SealedEndpoint implements AutoCloseable {
         }
         long period = NetworkEventLog.PERIOD.toMillis();
         this.flushing =
-                loop.scheduleAtFixedRate(PacketHandler.guarded(counts::flush), period, period, TimeUnit.MILLISECONDS);
+                loop.scheduleAtFixedRate(PacketHandler.guarded(eventLog::flush), period, period, TimeUnit.MILLISECONDS);
     }
 
     /**
@@ -143,7 +143,7 @@ public final class SealedEndpoint implements AutoCloseable {
             return;
         }
         if (addresses.stream().anyMatch(InetSocketAddress::isUnresolved)) {
-            counts.count(NetworkEvent.SEND_FAILED, addresses.get(0));
+            eventLog.count(NetworkEvent.SEND_FAILED, addresses.get(0));
         } else if (payload.length > Sealer.MAX_DATAGRAM_PAYLOAD_BYTES) {
             outboundTransfers.send(addresses, payload, listed, sealer);
         } else {
@@ -172,7 +172,7 @@ public final class SealedEndpoint implements AutoCloseable {
         try {
             udp = udp.moveTo(next);
         } catch (PortBindException e) {
-            counts.count(NetworkEvent.BIND_FAILED, next);
+            eventLog.count(NetworkEvent.BIND_FAILED, next);
             log.debug("{}", e.getMessage());
             return false;
         }
@@ -224,20 +224,20 @@ public final class SealedEndpoint implements AutoCloseable {
     private ChannelFuture bindTcp(InetSocketAddress local) {
         return connections().bind(local).addListener(done -> {
             if (!done.isSuccess()) {
-                loop.execute(() -> counts.count(NetworkEvent.BIND_FAILED, local));
+                loop.execute(() -> eventLog.count(NetworkEvent.BIND_FAILED, local));
             }
         });
     }
 
     /** Addresses of servers whose last datagram had another key, and is not older than this. Only on the event loop. */
     Set<InetSocketAddress> withOtherKey(Duration maxAge) {
-        return payloadIntake.withOtherKey(maxAge);
+        return packetHandler.withOtherKey(maxAge);
     }
 
     /** Puts all other addresses under the limits for strangers. Only on the event loop. */
     public void keepOnly(Set<InetSocketAddress> servers) {
         udp.keepOnly(servers);
-        payloadIntake.expect(servers);
+        packetHandler.expect(servers);
     }
 
     /**
@@ -285,12 +285,12 @@ public final class SealedEndpoint implements AutoCloseable {
 
     /** Counts a payload that is no message of this version. Only on the event loop. */
     public void refused(InetSocketAddress from) {
-        counts.count(NetworkEvent.REFUSED_UNDECODABLE, from);
+        eventLog.count(NetworkEvent.REFUSED_UNDECODABLE, from);
     }
 
     /** Number of network events of each kind so far. Any thread may call this. */
     public Map<NetworkEvent, Long> counters() {
-        return counts.snapshot();
+        return eventLog.snapshot();
     }
 
     /** Closes the port and ends all transfers. A second call does nothing. */
@@ -311,7 +311,7 @@ public final class SealedEndpoint implements AutoCloseable {
 
     private void closeAll() {
         flushing.cancel(false);
-        counts.flush();
+        eventLog.flush();
         isClosed = true;
         tcp.values().forEach(binding -> binding.channel().close());
         udp.close();
@@ -323,19 +323,19 @@ public final class SealedEndpoint implements AutoCloseable {
     private void sendDatagram(InetSocketAddress to, byte[] sealed, boolean listed) {
         try {
             if (udp.send(to, sealed, listed)) {
-                counts.count(NetworkEvent.DATAGRAM_SENT);
+                eventLog.count(NetworkEvent.DATAGRAM_SENT);
             } else {
-                counts.count(NetworkEvent.SEND_DROPPED, to);
+                eventLog.count(NetworkEvent.SEND_DROPPED, to);
             }
         } catch (IOException | UnsupportedAddressTypeException e) {
             isAddressLost = problem().isPresent();
-            counts.count(isAddressLost ? NetworkEvent.SEND_WITHOUT_ADDRESS : NetworkEvent.SEND_FAILED, to);
+            eventLog.count(isAddressLost ? NetworkEvent.SEND_WITHOUT_ADDRESS : NetworkEvent.SEND_FAILED, to);
         }
     }
 
     /** Reason why no server can reach this one any more; empty while the host has its address. */
     public Optional<String> problem() {
-        return own.trouble();
+        return own.problem();
     }
 
     /** Uses the ciphers once, because the first use loads their classes. No datagram should wait for that. */

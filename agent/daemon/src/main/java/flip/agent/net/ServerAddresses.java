@@ -103,25 +103,25 @@ public final class ServerAddresses implements AutoCloseable {
     private OptionalLong bindRetryNanos = OptionalLong.empty();
 
     /** Other addresses from which servers spoke. Only on the event loop. */
-    private final SetMultimap<ServerId, InetAddress> elsewhere = HashMultimap.create();
+    private final SetMultimap<ServerId, InetAddress> warnedSenders = HashMultimap.create();
 
     /** Names that are being looked up, or wait for that. */
-    private final Set<String> underWay = ConcurrentHashMap.newKeySet();
+    private final Set<String> inFlight = ConcurrentHashMap.newKeySet();
 
     /** Names that had no usable address at the last look-up. */
-    private final Set<String> troubled = ConcurrentHashMap.newKeySet();
+    private final Set<String> unresolved = ConcurrentHashMap.newKeySet();
 
     /** Starts the look-ups. It has no thread without names, unless the agent listens on all addresses. */
-    private final ScheduledExecutorService clock = Threads.scheduler("flip-names");
+    private final ScheduledExecutorService scheduler = Threads.scheduler("flip-names");
 
     private Future<?> next = CompletableFuture.completedFuture(null);
-    private final ThreadPoolExecutor each = pool();
+    private final ThreadPoolExecutor lookups = pool();
 
     /**
      * Starts with all servers whose address is known. The other names follow a little later.
      *
      * @param own address on which this server listens. Only addresses of the same family can be reached from it
-     * @param bind the key of that name
+     * @param bind the key {@code bind}
      * @param newerFile servers of the own file, if that has a higher version than the roster. They may have moved while
      *     this server was off
      * @param lastKnown addresses that names had in an earlier run. They count until a look-up succeeds
@@ -200,7 +200,7 @@ public final class ServerAddresses implements AutoCloseable {
             }
         }
         if (listensOnAll || !from.servers().stream().allMatch(ServerAddresses::isAddress)) {
-            clock.execute(this::lookUpAll);
+            scheduler.execute(this::lookUpAll);
         }
     }
 
@@ -215,7 +215,7 @@ public final class ServerAddresses implements AutoCloseable {
             paths.received(sender, from.getAddress());
             fallback.heard(System.nanoTime());
             boolean isExpected = former.containsEntry(sender, from);
-            // The former address may be that of a copy of the server by now. So it ends as early as it can.
+            // A copy of the server may have the former address by now, so that address is dropped as early as possible.
             if (former.containsKey(sender)
                     && (hasChange(message.header())
                             || (!isExpected && of(sender).contains(from)))) {
@@ -228,7 +228,7 @@ public final class ServerAddresses implements AutoCloseable {
                     && !inNewerFile.containsEntry(sender, from)
                     && !resolved(listed.get()).contains(from.getAddress())
                     && IpAddress.isLiteral(name(listed.get()))) {
-                compare(listed.get(), from.getAddress());
+                warnOfOtherSender(listed.get(), from.getAddress());
             }
         } else {
             unlistedAddresses.received(from, message);
@@ -241,9 +241,11 @@ public final class ServerAddresses implements AutoCloseable {
     }
 
     /** Warns, once for each address, when somebody else may speak as a server. */
-    private void compare(Server server, InetAddress from) {
+    private void warnOfOtherSender(Server server, InetAddress from) {
         InetAddress own = IpAddress.parse(name(server)).orElseThrow().inetAddress();
-        if (!own.equals(from) && elsewhere.get(server.id()).size() < MAX_WARNINGS && elsewhere.put(server.id(), from)) {
+        if (!own.equals(from)
+                && warnedSenders.get(server.id()).size() < MAX_WARNINGS
+                && warnedSenders.put(server.id(), from)) {
             log.warn(
                     "{} speaks as server {}, whose address is {}. Behind NAT that is normal. Otherwise look whether a second machine runs under this id",
                     from.getHostAddress(),
@@ -370,17 +372,17 @@ public final class ServerAddresses implements AutoCloseable {
 
     @Override
     public void close() {
-        clock.shutdownNow();
-        each.shutdownNow();
+        scheduler.shutdownNow();
+        lookups.shutdownNow();
     }
 
     /** Looks up each name by itself, so that one that hangs does not hold up the others. */
     private void lookUpAll() {
         next.cancel(false);
-        next = clock.schedule(this::lookUpAll, LOOKUP_PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+        next = scheduler.schedule(this::lookUpAll, LOOKUP_PERIOD.toMillis(), TimeUnit.MILLISECONDS);
         hasChanged.set(true); // The host may have got the address of this server meanwhile.
         for (Server server : roster.servers()) {
-            if (!isAddress(server) && underWay.add(name(server))) {
+            if (!isAddress(server) && inFlight.add(name(server))) {
                 begin(server);
             }
         }
@@ -388,11 +390,10 @@ public final class ServerAddresses implements AutoCloseable {
 
     private void begin(Server server) {
         try {
-            each.execute(() -> lookUp(server));
+            lookups.execute(() -> lookUp(server));
         } catch (OutOfMemoryError | RejectedExecutionException e) {
-            // No thread could be started, which passes: the next look-up tries again. Or the agent
-            // is ending.
-            underWay.remove(name(server));
+            // The host is out of threads, or the agent is ending. The next period tries again.
+            inFlight.remove(name(server));
         }
     }
 
@@ -402,8 +403,8 @@ public final class ServerAddresses implements AutoCloseable {
             if (!ipv4 || address instanceof Inet4Address) {
                 found.put(name(server), address);
                 hasChanged.set(true);
-                troubled.remove(name(server));
-            } else if (troubled.add(name(server))) {
+                unresolved.remove(name(server));
+            } else if (unresolved.add(name(server))) {
                 // The name server may have told another version of IP when this agent started.
                 log.warn(
                         "the name {} of server {} has only an IPv6 address, but this agent listens"
@@ -412,7 +413,7 @@ public final class ServerAddresses implements AutoCloseable {
                         server.id());
             }
         } catch (UnknownHostException e) {
-            if (troubled.add(name(server))) {
+            if (unresolved.add(name(server))) {
                 log.warn(
                         "the name {} of server {} has no address{}: correct its `ip`, or the entry in the name server",
                         name(server),
@@ -420,7 +421,7 @@ public final class ServerAddresses implements AutoCloseable {
                         found.containsKey(name(server)) ? ", so its last one is used" : "");
             }
         } finally {
-            underWay.remove(name(server));
+            inFlight.remove(name(server));
         }
     }
 

@@ -50,10 +50,10 @@ public final class Plugins {
     private final Map<String, Plugin> started = new ConcurrentSkipListMap<>();
 
     /** Why a plugin, or a jar, is switched off. */
-    private final Map<String, String> off = new ConcurrentSkipListMap<>();
+    private final Map<String, String> disabled = new ConcurrentSkipListMap<>();
 
     /** A sentence for each plugin whose last call took too long. */
-    private final Map<String, String> late = new ConcurrentSkipListMap<>();
+    private final Map<String, String> timedOut = new ConcurrentSkipListMap<>();
 
     /** Calls that have not returned. */
     private final Set<Call> calls = ConcurrentHashMap.newKeySet();
@@ -69,18 +69,18 @@ public final class Plugins {
         Plugins plugins = new Plugins(TIMEOUT);
         for (String name : Objects.requireNonNullElse(folder.toFile().list(), new String[0])) {
             if (name.endsWith(".jar")) {
-                plugins.call(name, TIMEOUT, () -> in(folder, name))
+                plugins.call(name, TIMEOUT, () -> loadJar(folder, name))
                         .orElse(Map.of())
                         .forEach(plugins::add);
-                if (plugins.late.remove(name) != null) {
-                    plugins.switchOff(name, "it did not load within " + TIMEOUT.toSeconds() + " s");
+                if (plugins.timedOut.remove(name) != null) {
+                    plugins.disable(name, "it did not load within " + TIMEOUT.toSeconds() + " s");
                 }
             }
         }
         return plugins;
     }
 
-    private static Map<String, Plugin> in(Path folder, String name) throws IOException {
+    private static Map<String, Plugin> loadJar(Path folder, String name) throws IOException {
         Path jar = folder.resolve(name);
         requireTrusted(folder);
         requireTrusted(jar);
@@ -112,7 +112,7 @@ public final class Plugins {
 
     void add(String name, Plugin plugin) {
         if (byName.putIfAbsent(name, plugin) != null) {
-            switchOff(name, "two plugins have this name");
+            disable(name, "two plugins have this name");
         } else if (plugin instanceof Plugin.Listener) {
             listeners.put(name, Threads.serialExecutor(MAX_WAITING_CALLS));
         }
@@ -124,7 +124,7 @@ public final class Plugins {
     }
 
     private void start(String name, Plugin plugin, Plugin.Context context) {
-        if (off.containsKey(name)) {
+        if (disabled.containsKey(name)) {
             return;
         }
         call(name, callTimeout, () -> {
@@ -132,8 +132,8 @@ public final class Plugins {
                     return plugin;
                 })
                 .ifPresent(it -> started.put(name, it));
-        if (late.remove(name) != null) {
-            switchOff(name, "it did not start within " + callTimeout.toSeconds() + " s");
+        if (timedOut.remove(name) != null) {
+            disable(name, "it did not start within " + callTimeout.toSeconds() + " s");
         }
     }
 
@@ -149,7 +149,7 @@ public final class Plugins {
     }
 
     private void stop(String name, Plugin plugin, CountDownLatch done) {
-        off.putIfAbsent(name, "plugin " + name + " has stopped");
+        disabled.putIfAbsent(name, "plugin " + name + " has stopped");
         try {
             plugin.stop();
         } catch (Exception e) {
@@ -162,9 +162,10 @@ public final class Plugins {
         }
     }
 
-    /** A sentence for each plugin that is switched off, or late. */
+    /** A sentence for each plugin that is switched off, or has timed out. */
     public List<String> problems() {
-        return Stream.concat(off.values().stream(), late.values().stream()).toList();
+        return Stream.concat(disabled.values().stream(), timedOut.values().stream())
+                .toList();
     }
 
     /** Tells why there is no such health check; empty if there is one. */
@@ -179,13 +180,13 @@ public final class Plugins {
         if (!(byName.get(name) instanceof Plugin.Check check)) {
             return whyNotCheck(name);
         }
-        // A slow target must not switch off the listener of the same plugin.
+        // The check has a name of its own, so that a slow target does not switch off the same plugin's listener.
         String part = name + " (check)";
-        if (off.containsKey(name)) {
-            return Optional.of(off.get(name));
+        if (disabled.containsKey(name)) {
+            return Optional.of(disabled.get(name));
         }
         Optional<Optional<String>> answer =
-                isOff(part) ? Optional.empty() : call(part, limit, () -> tryCheck(check, system));
+                isDisabled(part) ? Optional.empty() : call(part, limit, () -> tryCheck(check, system));
         return answer.orElse(Optional.of("no answer within " + limit.toMillis() + " ms"));
     }
 
@@ -203,14 +204,14 @@ public final class Plugins {
     }
 
     /** Calls all listeners, and waits for none. */
-    public void publish(Consumer<Plugin.Listener> news) {
-        listeners.forEach((name, queue) -> queue.execute(() -> publish(name, news)));
+    public void publish(Consumer<Plugin.Listener> callback) {
+        listeners.forEach((name, queue) -> queue.execute(() -> publish(name, callback)));
     }
 
-    private void publish(String name, Consumer<Plugin.Listener> news) {
+    private void publish(String name, Consumer<Plugin.Listener> callback) {
         String part = name + " (listener)";
-        if (!off.containsKey(name) && !isOff(part) && byName.get(name) instanceof Plugin.Listener listener) {
-            call(part, callTimeout, Executors.callable(() -> news.accept(listener), true));
+        if (!disabled.containsKey(name) && !isDisabled(part) && byName.get(name) instanceof Plugin.Listener listener) {
+            call(part, callTimeout, Executors.callable(() -> callback.accept(listener), true));
         }
     }
 
@@ -218,19 +219,19 @@ public final class Plugins {
     private <T> Optional<T> call(String name, Duration limit, Callable<T> task) {
         try {
             long dueNanos = System.nanoTime() + limit.toNanos();
-            T result = Threads.callWithTimeout(limit, () -> noted(name, dueNanos, task));
-            if (!isOff(name) && late.remove(name) != null) {
+            T result = Threads.callWithTimeout(limit, () -> tracked(name, dueNanos, task));
+            if (!isDisabled(name) && timedOut.remove(name) != null) {
                 Events.of(EventCode.PLUGIN_RECOVERED)
                         .with("plugin", name)
                         .publish("plugin {} answers in time again", name);
             }
             return Optional.of(result);
         } catch (ExecutionException e) {
-            switchOff(name, TextSanitizer.printable(String.valueOf(e.getCause())));
+            disable(name, TextSanitizer.printable(String.valueOf(e.getCause())));
         } catch (TimeoutException e) {
             String sentence = "plugin %s is switched off while a call hangs: it did not answer within %d ms"
                     .formatted(name, limit.toMillis());
-            if (late.putIfAbsent(name, sentence) == null) {
+            if (timedOut.putIfAbsent(name, sentence) == null) {
                 Events.of(EventCode.PLUGIN_FAILED).with("plugin", name).publish("{}", sentence);
             }
         } catch (InterruptedException e) {
@@ -239,7 +240,7 @@ public final class Plugins {
         return Optional.empty();
     }
 
-    private <T> T noted(String name, long dueNanos, Callable<T> task) throws Exception {
+    private <T> T tracked(String name, long dueNanos, Callable<T> task) throws Exception {
         Call call = new Call(name, Thread.currentThread(), dueNanos);
         calls.add(call);
         try {
@@ -249,15 +250,15 @@ public final class Plugins {
         }
     }
 
-    private boolean isOff(String name) {
+    private boolean isDisabled(String name) {
         long now = System.nanoTime();
-        return off.containsKey(name)
+        return disabled.containsKey(name)
                 || calls.stream().anyMatch(it -> it.name().equals(name) && now - it.dueNanos() >= 0);
     }
 
-    private void switchOff(String name, String why) {
+    private void disable(String name, String why) {
         String sentence = "plugin " + name + " is switched off until the agent restarts: " + why;
-        if (off.putIfAbsent(name, sentence) == null) {
+        if (disabled.putIfAbsent(name, sentence) == null) {
             Events.of(EventCode.PLUGIN_FAILED).with("plugin", name).publish("{}", sentence);
         }
     }

@@ -142,13 +142,13 @@ final class HostAdapter implements NodeAdapter, AutoCloseable {
 
     @Override
     public void viewChanged() {
-        monitor.stayAlert();
+        monitor.resetBackoff();
     }
 
     @Override
     public void stepped(Event event) {
         if (event instanceof Event.DriverEnded) {
-            monitor.stayAlert();
+            monitor.resetBackoff();
         } else if (event instanceof Event.DriverReady) {
             monitor.scanSoon();
         }
@@ -238,8 +238,8 @@ final class HostAdapter implements NodeAdapter, AutoCloseable {
     }
 
     /** Keeps the scans frequent for a while. Any thread may call this. */
-    void stayAlert() {
-        monitor.stayAlert();
+    void resetBackoff() {
+        monitor.resetBackoff();
     }
 
     /**

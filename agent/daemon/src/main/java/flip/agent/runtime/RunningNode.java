@@ -178,7 +178,7 @@ public final class RunningNode implements AutoCloseable {
 
     /** Notes that somebody reads the status, so that the host is scanned more often. Any thread may call this. */
     public void statusWasRead() {
-        node.host().stayAlert();
+        node.host().resetBackoff();
     }
 
     /** Problems of this host that any thread may ask for. That may take milliseconds. */

@@ -5,8 +5,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 
 /**
- * Moment at which a task runs, and which may be moved. Moving it to later wakes no thread. That happens with every
- * heartbeat, and each wake-up costs more than the work. Thread-safe.
+ * Moment at which a task runs, and which may be moved. Postponing it wakes no thread, because every heartbeat does
+ * that, and a wake-up costs more than the work. Thread-safe.
  */
 public final class Deadline {
     private final ProcessThreads threads;
@@ -26,7 +26,7 @@ public final class Deadline {
         this.task = task;
     }
 
-    /** Has the task run once, at this moment of {@link System#nanoTime}, and not as set before. */
+    /** Schedules the task once, for this moment of {@link System#nanoTime}. An earlier setting is replaced. */
     public synchronized void set(long nanos) {
         dueNanos = nanos;
         if (!isSet || nanos - timerNanos < 0) {
@@ -52,6 +52,6 @@ public final class Deadline {
             }
             isSet = false;
         }
-        threads.startOrDo(task);
+        threads.startOrRun(task);
     }
 }

@@ -44,7 +44,7 @@ final class OutputPipe implements Closeable {
         pipe = new RandomAccessFile(name.toFile(), "rw");
         if (!Files.readAttributes(name, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
                 .isOther()) {
-            close(); // Its name was cleaned away a moment ago.
+            close(); // The host has just cleaned the pipe away, and the open has made a plain file.
             throw new IOException(name + " is not a pipe");
         }
         RANDOM.nextBytes(mark);
@@ -79,7 +79,7 @@ final class OutputPipe implements Closeable {
                     lines.take(buffer, 0, at);
                     return;
                 }
-                kept = Math.min(MARK_BYTES - 1, size); // It may have come in parts.
+                kept = Math.min(MARK_BYTES - 1, size); // The mark may arrive in two reads.
             }
             lines.take(buffer, 0, size - kept);
             boolean isFlood = size == buffer.length && size < MAX_BUFFER_BYTES;

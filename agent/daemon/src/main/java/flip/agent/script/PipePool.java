@@ -45,7 +45,7 @@ final class PipePool {
     /** Time until which no further batch is tried, so that a hung folder delays one run only. */
     private long pauseEndNanos = System.nanoTime();
 
-    /** Pool without a pipe. Its folder will be in that one, which others may write, too. */
+    /** Makes an empty pool. Its folder will be in {@code parent}, which other users may write, too. */
     PipePool(Path parent) {
         this.parent = parent;
     }
@@ -63,12 +63,12 @@ final class PipePool {
     }
 
     /**
-     * Does the work that no urgent run should do: refills a stock that runs low, and deletes old folders. Any user can
-     * make the latter last for minutes, so nothing may wait for the caller.
+     * Refills a stock that runs low, and deletes old folders. Any user can make the deletion last for minutes, so
+     * nothing may wait for the caller.
      */
     void topUp() {
         try {
-            synchronized (this) { // An empty stock may have been deleted for good.
+            synchronized (this) { // An empty stock is not refilled, because the pool may be closed.
                 fill(stock.isEmpty() ? 0 : BATCH_SIZE / 2);
             }
         } catch (IOException e) {
@@ -80,12 +80,13 @@ final class PipePool {
     }
 
     /**
-     * Hosts clean folders for temporary files. Then any user can put a link in the place of ours, or a folder of root
-     * that this user may write.
+     * Tells whether a folder is still this agent's own. After the host has cleaned its temporary files, any user can
+     * put a link or another folder in its place.
      */
     private boolean isOurs(Path folder) {
         try {
-            // One look for all. Between two, a user could exchange a folder for a link of root.
+            // All attributes are read in one call. Between two calls, a user could exchange the folder for a link of
+            // root.
             PosixFileAttributes found =
                     Files.readAttributes(folder, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
             return found.isDirectory()
@@ -144,7 +145,7 @@ final class PipePool {
     private void sweep() {
         try (DirectoryStream<Path> all = Files.newDirectoryStream(parent, PREFIX + "*")) {
             for (Path each : all) {
-                // The age first: the name of an owner takes much longer to find.
+                // The age is tested first, because the name of an owner takes much longer to find.
                 FileTime used = Files.getLastModifiedTime(each, LinkOption.NOFOLLOW_LINKS);
                 if (used.toInstant().isBefore(Instant.now().minus(STALE_AFTER)) && isOurs(each)) {
                     delete(each);

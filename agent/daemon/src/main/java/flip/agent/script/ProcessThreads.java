@@ -14,13 +14,13 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Threads that look after processes: a pool that works, and a timer that only triggers. The end of one process may need
- * a search through all of the host. No other one waits for that.
+ * a search through all of the host. The timer must not wait for that search.
  */
 public final class ProcessThreads {
     private final ExecutorService pool;
     private final ScheduledThreadPoolExecutor timer;
 
-    /** Not the timer: no kill may wait behind a burst of starts. */
+    /** Starts the threads of runs. The timer does not do that, because no kill may wait behind a burst of starts. */
     private final ScheduledThreadPoolExecutor starter = scheduler("flip-starter");
 
     public ProcessThreads(String name) {
@@ -30,25 +30,24 @@ public final class ProcessThreads {
     /**
      * Makes a pool with a timer of its own.
      *
-     * @param makes factory of the threads that work
+     * @param factory makes the threads that work
      */
-    ProcessThreads(ThreadFactory makes) {
-        pool = Executors.newCachedThreadPool(makes);
+    ProcessThreads(ThreadFactory factory) {
+        pool = Executors.newCachedThreadPool(factory);
         timer = scheduler("flip-timer");
         timer.setRemoveOnCancelPolicy(true);
         timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-        timer.prestartAllCoreThreads(); // Later there may be no thread to be had.
+        timer.prestartAllCoreThreads(); // Later the host may be out of threads.
         starter.prestartAllCoreThreads();
     }
 
-    /** Runs a task on another thread. Returns false if no thread can be had. Then the task does not run. */
+    /** Runs a task on another thread. Returns false if the host is out of threads. Then the task does not run. */
     boolean start(Runnable task) {
         try {
             pool.execute(task);
             return true;
         } catch (OutOfMemoryError | RejectedExecutionException e) {
-            // The host is out of processes ("unable to create native thread"), which passes. Or the
-            // agent is ending.
+            // The host is out of threads for now ("unable to create native thread"), or the agent is ending.
             return false;
         }
     }
@@ -57,7 +56,7 @@ public final class ProcessThreads {
      * Runs a task on another thread, without waiting for that thread. While hundreds of scripts start, making their
      * threads takes a second.
      *
-     * @param onFailure runs instead if no thread can be had
+     * @param onFailure runs instead if the host is out of threads
      */
     void startAsync(Runnable task, Runnable onFailure) {
         try {
@@ -71,8 +70,8 @@ public final class ProcessThreads {
         }
     }
 
-    /** Runs a task on another thread, or on this one if no other can be had. */
-    void startOrDo(Runnable task) {
+    /** Runs a task on another thread, or on this one if the host is out of threads. */
+    void startOrRun(Runnable task) {
         if (!start(task)) {
             task.run();
         }
@@ -81,7 +80,7 @@ public final class ProcessThreads {
     /** Runs a task after a pause, unless it is cancelled before. While the agent ends, it runs now. */
     public Future<?> schedule(Duration pause, Runnable task) {
         try {
-            return timer.schedule(() -> startOrDo(task), pause.toNanos(), TimeUnit.NANOSECONDS);
+            return timer.schedule(() -> startOrRun(task), pause.toNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
             task.run();
             return CompletableFuture.completedFuture(null);

@@ -42,12 +42,12 @@ import java.util.stream.Stream;
  * <p>A program with arguments is offered only as a whole command line, which the file of this host must have had.
  * Otherwise whoever has the key could make any program do anything.
  *
- * <p>What an earlier file has offered stays offered while the state needs it. It may still be in force, or its data may
- * have to be released. A note in data_dir carries that over a restart.
+ * <p>A program of an earlier file stays offered while the state needs it. That file may still be in force, or its data
+ * may have to be released. A note in data_dir carries that over a restart.
  */
 public final class ProgramAllowlist {
     /**
-     * What is offered after one reading of the file.
+     * Programs that are offered after one reading of the file.
      *
      * @param dirs the folders of scripts, and the programs that the file lists
      * @param paths all absolute paths that are offered
@@ -161,7 +161,7 @@ public final class ProgramAllowlist {
         return lines;
     }
 
-    /** A command line is a JSON array, which no path begins like. */
+    /** Writes a command line as a JSON array. No path begins with a bracket, so the two cannot be confused. */
     private static String toLine(Program program) {
         if (!hasArguments(program)) {
             return program.name();
@@ -237,7 +237,7 @@ public final class ProgramAllowlist {
         }
     }
 
-    /** Programs of the state that the note has, too. So the cluster cannot add one. */
+    /** Returns the programs that both the state and the note have. The note keeps the cluster from adding a program. */
     private static Set<Program> stillNeeded(Path dataDir, ClusterSpecReader reader) {
         try {
             if (!StateFile.isPrivate(dataDir)

@@ -20,7 +20,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.commons.exec.CommandLine;
@@ -48,7 +47,10 @@ final class ScriptExecution implements Runnable {
         CANCELLED
     }
 
-    /** Finds the processes of a run whose parents are gone. One that also clears it is left to the service manager. */
+    /**
+     * Variable that marks the processes of a run, even after their parents have gone. A process that clears it is left
+     * to the service manager.
+     */
     static final String MARK_VARIABLE = "FLIP_RUN";
 
     /** Time for a run that was ended before its start to notice that. */
@@ -61,7 +63,7 @@ final class ScriptExecution implements Runnable {
     private final ProcessThreads threads;
     private final HostProcesses processes;
     private final String mark;
-    private final BiConsumer<ScriptExecution, String> givenUp;
+    private final BiConsumer<ScriptExecution, String> onStuck;
     private final CompletableFuture<RunOutcome> outcome = new CompletableFuture<>();
 
     // The fields below are guarded by this.
@@ -70,13 +72,13 @@ final class ScriptExecution implements Runnable {
     /** Ends the process. Empty before there is one. */
     private Optional<Termination> termination = Optional.empty();
 
-    private AbortReason cut = AbortReason.NONE;
+    private AbortReason abortReason = AbortReason.NONE;
 
     /** Longest time between TERM and KILL. */
     private Duration grace;
 
     /** Fires when the time of the run is over. */
-    private Future<?> alarm = new FutureTask<>(() -> "none yet");
+    private Future<?> timeoutTask = CompletableFuture.completedFuture(null);
 
     private long startedNanos = System.nanoTime();
 
@@ -88,7 +90,7 @@ final class ScriptExecution implements Runnable {
      *
      * @param grace time between TERM and KILL, unless the caller that ends the run gives a shorter one
      * @param mark text that no other run has; it finds everything that this run started
-     * @param givenUp called with the reason when the thread of this run hangs for good
+     * @param onStuck called with the reason when the thread of this run hangs for good
      */
     ScriptExecution(
             ScriptRun run,
@@ -99,7 +101,7 @@ final class ScriptExecution implements Runnable {
             HostProcesses processes,
             Duration grace,
             String mark,
-            BiConsumer<ScriptExecution, String> givenUp) {
+            BiConsumer<ScriptExecution, String> onStuck) {
         this.run = run;
         this.sink = sink;
         this.folders = folders;
@@ -108,10 +110,10 @@ final class ScriptExecution implements Runnable {
         this.processes = processes;
         this.grace = grace;
         this.mark = mark;
-        this.givenUp = givenUp;
+        this.onStuck = onStuck;
     }
 
-    ScriptRun asked() {
+    ScriptRun request() {
         return run;
     }
 
@@ -128,30 +130,33 @@ final class ScriptExecution implements Runnable {
             stage = Stage.STARTING;
             startedNanos = System.nanoTime();
         }
-        limitTheStart();
+        scheduleStartTimeout();
         RunOutcome ended;
         try {
             ended = lookUpAndRun();
         } catch (RuntimeException | Error e) {
             // A bug in the agent or the sink, or too little memory. Nothing may be left running,
             // and the caller gets an outcome.
-            killWhateverStarted();
-            over();
+            killByMark();
+            finish();
             outcome.completeExceptionally(e);
             return;
         }
-        over();
+        finish();
         outcome.complete(ended);
     }
 
-    /** Runs without the lock: while the agent ends, this runs at once, and completes the outcome. */
-    private void limitTheStart() {
-        Future<?> limit = threads.schedule(run.timeLimit(), this::late);
+    /**
+     * Starts the time limit. The lock must not be held: while the agent ends, the timeout runs at once, and completes
+     * the outcome.
+     */
+    private void scheduleStartTimeout() {
+        Future<?> limit = threads.schedule(run.timeLimit(), this::onTimeout);
         synchronized (this) {
             if (isOver()) {
                 limit.cancel(false);
             } else {
-                alarm = limit;
+                timeoutTask = limit;
             }
         }
     }
@@ -183,7 +188,7 @@ final class ScriptExecution implements Runnable {
             int exitCode = executor.execute(command, environment());
             lines.end();
             return ended(exitCode, lines.last());
-        } catch (Refused e) {
+        } catch (LaunchRefusedException e) {
             return isOver()
                     ? new RunOutcome.Cancelled(Duration.ZERO)
                     : new RunOutcome.Unleased(
@@ -228,7 +233,7 @@ final class ScriptExecution implements Runnable {
         if (!run.input().isEmpty()) {
             prepared.redirectInput(ProcessBuilder.Redirect.PIPE);
         }
-        mayLaunch(prepared.environment());
+        beginLaunch(prepared.environment());
         Process process = prepared.start();
         // Runs on another thread than the reader, because the output of the script may fill the
         // pipe.
@@ -251,7 +256,7 @@ final class ScriptExecution implements Runnable {
     }
 
     /** Thrown when a run was ended before it had a process, or when its lease has ended. */
-    private static final class Refused extends IOException {
+    private static final class LaunchRefusedException extends IOException {
         private static final long serialVersionUID = 1;
     }
 
@@ -259,10 +264,10 @@ final class ScriptExecution implements Runnable {
      * Marks the point after which only a signal ends the run. A run that was ended before, or whose lease has ended, is
      * not started. This process may have paused, so nobody may have ended the run yet (I4).
      */
-    private synchronized void mayLaunch(Map<String, String> environment) throws Refused {
+    private synchronized void beginLaunch(Map<String, String> environment) throws LaunchRefusedException {
         Duration left = run.leaseLeft().get();
         if (isOver() || left.isNegative() || left.isZero()) {
-            throw new Refused();
+            throw new LaunchRefusedException();
         }
         environment.computeIfPresent(ScriptEnvironment.LEASE_MILLIS, (name, asked) -> Long.toString(left.toMillis()));
         stage = Stage.STARTED;
@@ -271,17 +276,17 @@ final class ScriptExecution implements Runnable {
     private synchronized void started(Process process) {
         Termination begun = new Termination(tree(Set.of(process.toHandle())), threads, this::giveUp);
         termination = Optional.of(begun);
-        alarm.cancel(false);
-        if (cut == AbortReason.NONE) {
-            alarm = threads.schedule(run.timeLimit(), this::late);
+        timeoutTask.cancel(false);
+        if (abortReason == AbortReason.NONE) {
+            timeoutTask = threads.schedule(run.timeLimit(), this::onTimeout);
         } else {
             begun.begin(grace);
         }
     }
 
-    /** Ends a run that cannot start, because no thread can be had for it. */
+    /** Ends a run that cannot start, because the host is out of threads. */
     void refuse(String reason) {
-        over();
+        finish();
         outcome.complete(new RunOutcome.NotStarted(reason));
     }
 
@@ -296,7 +301,7 @@ final class ScriptExecution implements Runnable {
         kill();
     }
 
-    private void late() {
+    private void onTimeout() {
         end(AbortReason.TIME_LIMIT, grace());
     }
 
@@ -306,9 +311,9 @@ final class ScriptExecution implements Runnable {
             if (isOver()) {
                 return;
             }
-            cut = cut == AbortReason.NONE ? why : cut;
+            abortReason = abortReason == AbortReason.NONE ? why : abortReason;
             grace = longest.compareTo(grace) < 0 ? longest : grace;
-            alarm.cancel(false);
+            timeoutTask.cancel(false);
             if (stage == Stage.STARTED) {
                 termination.ifPresent(it -> it.begin(grace));
                 return;
@@ -323,18 +328,18 @@ final class ScriptExecution implements Runnable {
                                 .formatted(run.script(), run.timeLimit().toMillis()))
                         : new RunOutcome.Cancelled(Duration.ZERO));
         if (hasThread) {
-            Future<?> unused = threads.schedule(START_MARGIN, this::leftBehind);
+            Future<?> unused = threads.schedule(START_MARGIN, this::abandonIfStuck);
         }
     }
 
     /** Gives up a run whose script file could not be searched in time. That search may never end. */
-    private void leftBehind() {
-        boolean isBack;
+    private void abandonIfStuck() {
+        boolean isDone;
         synchronized (this) {
-            isBack = done;
+            isDone = done;
         }
-        if (!isBack) {
-            givenUp.accept(
+        if (!isDone) {
+            onStuck.accept(
                     this,
                     "was not started, and its folder, or the one for temporary files, still does not" + " answer");
         }
@@ -342,31 +347,31 @@ final class ScriptExecution implements Runnable {
 
     /** Ends everything that the run started, at once. */
     synchronized void kill() {
-        alarm.cancel(false);
+        timeoutTask.cancel(false);
         termination.ifPresent(Termination::kill);
     }
 
     /**
-     * Kills by the mark. If the JDK has no thread to wait for the end of a process, it does not say which process it
-     * has started.
+     * Kills all processes with the mark of this run. A JDK that is out of threads may start a process, and not return
+     * it.
      */
-    private void killWhateverStarted() {
+    private void killByMark() {
         kill();
-        over();
+        finish();
         tree(Set.of()).kill();
     }
 
     /** Stops waiting for a process that survives KILL in a call that the kernel does not end. */
     private void giveUp() {
-        if (!isOver() && outcome.complete(cutEnd())) {
-            givenUp.accept(this, "survives a KILL, in some call that the kernel does not end");
+        if (!isOver() && outcome.complete(abortedOutcome())) {
+            onStuck.accept(this, "survives a KILL, in some call that the kernel does not end");
         }
     }
 
     private RunOutcome ended(int exitCode, String lastLine) {
         synchronized (this) {
-            if (cut == AbortReason.NONE) {
-                over();
+            if (abortReason == AbortReason.NONE) {
+                finish();
                 Duration took = took();
                 String reason = "exit code " + exitCode;
                 return exitCode == 0
@@ -379,7 +384,7 @@ final class ScriptExecution implements Runnable {
             }
         }
         termination.orElseThrow().awaitRest(grace());
-        return cutEnd();
+        return abortedOutcome();
     }
 
     private synchronized Duration grace() {
@@ -390,8 +395,8 @@ final class ScriptExecution implements Runnable {
         return new ProcessTree(root, () -> processes.marked(mark));
     }
 
-    private synchronized RunOutcome cutEnd() {
-        return switch (cut) {
+    private synchronized RunOutcome abortedOutcome() {
+        return switch (abortReason) {
             case TIME_LIMIT ->
                 new RunOutcome.Failed(
                         took(), "not over within " + run.timeLimit().toMillis() + " ms, and ended");
@@ -408,10 +413,10 @@ final class ScriptExecution implements Runnable {
         return stage == Stage.OVER;
     }
 
-    private synchronized void over() {
-        termination.ifPresent(Termination::over);
+    private synchronized void finish() {
+        termination.ifPresent(Termination::finish);
         stage = Stage.OVER;
         done = true;
-        alarm.cancel(false);
+        timeoutTask.cancel(false);
     }
 }

@@ -123,7 +123,7 @@ public final class ScriptResolver {
     }
 
     private Found inFolder(Path folder, Path file) {
-        if (isOpen(folder)) {
+        if (isWorldWritable(folder)) {
             return new Found.Missing("everybody may write into the folder of scripts %s: run chmod o-w %s"
                     .formatted(folder, ShellQuoting.quoted(folder)));
         }
@@ -136,8 +136,8 @@ public final class ScriptResolver {
     }
 
     /**
-     * The owner of a path, or of a link there, could put any script in its place. Below a folder such as /tmp, any user
-     * can make a path that is missing now.
+     * Tells whether a trusted user owns the path. The owner of a path, or of a link there, could put any script in its
+     * place. Below a folder such as /tmp, any user can make a path that is missing now.
      */
     private boolean isTrusted(Path path) {
         try {
@@ -150,7 +150,7 @@ public final class ScriptResolver {
     }
 
     /** Returns whether others may write there. Then anybody's script would run as the agent's user. */
-    private static boolean isOpen(Path path) {
+    private static boolean isWorldWritable(Path path) {
         try {
             PosixFileAttributeView view = Files.getFileAttributeView(path, PosixFileAttributeView.class);
             return view != null && view.readAttributes().permissions().contains(PosixFilePermission.OTHERS_WRITE);
@@ -191,10 +191,10 @@ public final class ScriptResolver {
             return new Found.Missing("script %s cannot be read by user %s: run chmod a+rx %s"
                     .formatted(file, System.getProperty("user.name"), ShellQuoting.quoted(file)));
         }
-        if (file.toFile().length() == 0) { // A full disk leaves one, and a shell is content with it.
+        if (file.toFile().length() == 0) { // A full disk leaves empty files, and an empty script would succeed.
             return new Found.Missing("script %s is empty: install it again".formatted(file));
         }
-        if (isOpen(file)) {
+        if (isWorldWritable(file)) {
             return new Found.Missing(
                     "everybody may write to script %s: run chmod o-w %s".formatted(file, ShellQuoting.quoted(file)));
         }

@@ -36,10 +36,10 @@ public final class ScriptRunner implements AutoCloseable {
      */
     static final int MAX_RELEASING = Guarantees.MAX_PARALLEL_RELEASES;
 
-    /** More than one server can sensibly hold data of one system. */
+    /** Most runs that wait in one queue. No server holds so many addresses of one system. */
     public static final int MAX_WAITING = 10_000;
 
-    /** Most runs that may keep their threads for good. Further ones keep their places instead. */
+    /** Most runs that may keep their threads for good. Further stuck runs also keep their places in the queue. */
     static final int MAX_STUCK = 64;
 
     private static final Duration DEFAULT_GRACE = Duration.ofSeconds(2);
@@ -52,7 +52,7 @@ public final class ScriptRunner implements AutoCloseable {
     private final ProcessThreads threads;
     private final HostProcesses processes;
     private final PipePool pipes;
-    private final String marks = Long.toHexString(new SecureRandom().nextLong());
+    private final String markPrefix = Long.toHexString(new SecureRandom().nextLong());
 
     // The fields below are guarded by this.
     private final Map<Long, ScriptExecution> present = new HashMap<>();
@@ -62,13 +62,13 @@ public final class ScriptRunner implements AutoCloseable {
     private boolean stopping;
 
     /** Queue of runs that share a number of places, in the order of their requests. */
-    private record RunQueue(int most, Deque<ScriptExecution> waiting, Set<ScriptExecution> working) {
-        RunQueue(int most) {
-            this(most, new ArrayDeque<>(), new HashSet<>());
+    private record RunQueue(int capacity, Deque<ScriptExecution> waiting, Set<ScriptExecution> working) {
+        RunQueue(int capacity) {
+            this(capacity, new ArrayDeque<>(), new HashSet<>());
         }
 
-        boolean isRoom() {
-            return working.size() < most;
+        boolean hasRoom() {
+            return working.size() < capacity;
         }
     }
 
@@ -124,27 +124,27 @@ public final class ScriptRunner implements AutoCloseable {
                 threads,
                 processes,
                 grace,
-                marks + "-" + run.id(),
-                this::givenUp);
+                markPrefix + "-" + run.id(),
+                this::onStuck);
         synchronized (this) {
             if (stopping) {
                 return refused("script %s is not started: the agent is stopping", run);
             }
-            RunQueue turns = turns(execution);
-            if (turns.waiting().size() >= MAX_WAITING) {
+            RunQueue queue = queueOf(execution);
+            if (queue.waiting().size() >= MAX_WAITING) {
                 return refused(
                         "script %s is not started: " + MAX_WAITING + " runs wait already; see which scripts hang", run);
             }
             if (present.putIfAbsent(run.id(), execution) != null) {
                 throw new IllegalArgumentException("there is a run " + run.id() + " already");
             }
-            if (turns.isRoom()) {
-                begin(execution, turns);
+            if (queue.hasRoom()) {
+                begin(execution, queue);
             } else {
-                turns.waiting().add(execution);
+                queue.waiting().add(execution);
             }
         }
-        return execution.outcome().whenComplete((outcome, mistake) -> forget(run.id()));
+        return execution.outcome().whenComplete((outcome, failure) -> forget(run.id()));
     }
 
     /**
@@ -180,7 +180,9 @@ public final class ScriptRunner implements AutoCloseable {
 
     /** Kills what these runs have left in the background. */
     public void killChildren(List<Long> runs) {
-        processes.marked(runs.stream().map(id -> marks + "-" + id).toList()).forEach(ProcessHandle::destroyForcibly);
+        processes
+                .marked(runs.stream().map(id -> markPrefix + "-" + id).toList())
+                .forEach(ProcessHandle::destroyForcibly);
     }
 
     /** Ends all runs, starts no more, and frees threads and pipes. */
@@ -193,28 +195,28 @@ public final class ScriptRunner implements AutoCloseable {
         }
         all.forEach(each -> each.cancel(grace));
         CompletableFuture<?>[] ends = all.stream()
-                .map(each -> each.outcome().handle((outcome, mistake) -> true))
+                .map(each -> each.outcome().handle((outcome, failure) -> true))
                 .toArray(CompletableFuture<?>[]::new);
         CompletableFuture.allOf(ends)
                 .completeOnTimeout(null, grace.plus(KILL_MARGIN).toNanos(), TimeUnit.NANOSECONDS)
                 .join();
         threads.shutdown();
-        all.forEach(ScriptExecution::endAtOnce); // On a host too busy to have done so by now.
+        all.forEach(ScriptExecution::endAtOnce); // A busy host may not have ended them yet.
         pipes.delete();
     }
 
-    /** Starts a run on a thread of its own. If no thread can be had, the caller gets that as the outcome. */
-    private void begin(ScriptExecution execution, RunQueue turns) {
-        turns.working().add(execution);
-        threads.startAsync(() -> work(execution), () -> refuse(execution, turns));
+    /** Starts a run on a thread of its own. If the host is out of threads, the caller gets that as the outcome. */
+    private void begin(ScriptExecution execution, RunQueue queue) {
+        queue.working().add(execution);
+        threads.startAsync(() -> work(execution), () -> refuse(execution, queue));
     }
 
-    private synchronized void refuse(ScriptExecution execution, RunQueue turns) {
-        turns.working().remove(execution);
-        execution.refuse(
-                "script %s cannot be started: %s".formatted(execution.asked().script(), StartFailure.OUT_OF_PROCESSES));
+    private synchronized void refuse(ScriptExecution execution, RunQueue queue) {
+        queue.working().remove(execution);
+        execution.refuse("script %s cannot be started: %s"
+                .formatted(execution.request().script(), StartFailure.OUT_OF_PROCESSES));
         if (!stopping) {
-            beginNext(turns);
+            beginNext(queue);
         }
     }
 
@@ -222,36 +224,36 @@ public final class ScriptRunner implements AutoCloseable {
         execution.run();
         synchronized (this) {
             stuck.remove(execution);
-            RunQueue turns = turns(execution);
-            turns.working().remove(execution);
-            beginNext(turns);
+            RunQueue queue = queueOf(execution);
+            queue.working().remove(execution);
+            beginNext(queue);
         }
         pipes.topUp();
     }
 
-    private void beginNext(RunQueue turns) {
-        while (turns.isRoom() && !turns.waiting().isEmpty()) {
-            begin(turns.waiting().remove(), turns);
+    private void beginNext(RunQueue queue) {
+        while (queue.hasRoom() && !queue.waiting().isEmpty()) {
+            begin(queue.waiting().remove(), queue);
         }
     }
 
-    private RunQueue turns(ScriptExecution execution) {
-        return execution.asked().releases() ? releasing : others;
+    private RunQueue queueOf(ScriptExecution execution) {
+        return execution.request().releases() ? releasing : others;
     }
 
     /** Replaces a thread that may wait for ever. */
-    private synchronized void givenUp(ScriptExecution execution, String why) {
-        RunQueue turns = turns(execution);
-        if (stopping || stuck.size() >= MAX_STUCK || !turns.working().remove(execution)) {
+    private synchronized void onStuck(ScriptExecution execution, String why) {
+        RunQueue queue = queueOf(execution);
+        if (stopping || stuck.size() >= MAX_STUCK || !queue.working().remove(execution)) {
             return;
         }
         stuck.add(execution);
         log.error(
                 "script {} {}; there are {} such: look at its disks and network mounts",
-                execution.asked().script(),
+                execution.request().script(),
                 why,
                 stuck.size());
-        beginNext(turns);
+        beginNext(queue);
     }
 
     private synchronized void forget(long id) {

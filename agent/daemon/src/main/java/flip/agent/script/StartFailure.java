@@ -18,11 +18,11 @@ public final class StartFailure {
     private StartFailure() {}
 
     /** Returns the reason why a program was not started, from the error that was thrown. */
-    public static String reason(Throwable mistake) {
-        if (mistake instanceof IOException refused) {
+    public static String reason(Throwable failure) {
+        if (failure instanceof IOException refused) {
             return String.valueOf(refused.getMessage());
         }
-        return mistake instanceof OutOfMemoryError ? OUT_OF_PROCESSES : mistake.toString();
+        return failure instanceof OutOfMemoryError ? OUT_OF_PROCESSES : failure.toString();
     }
 
     public static String sentence(Path script, Path workingDirectory, Exception problem) {
@@ -31,7 +31,7 @@ public final class StartFailure {
                     .formatted(script, workingDirectory);
         }
         return missingInterpreter(script)
-                .orElseGet(() -> "script %s cannot be started: %s".formatted(script, inWords(problem)));
+                .orElseGet(() -> "script %s cannot be started: %s".formatted(script, describe(problem)));
     }
 
     /** Returns the interpreter that is missing. The kernel then says "no such file" of the script. */
@@ -65,7 +65,7 @@ public final class StartFailure {
         }
     }
 
-    private static String inWords(Exception problem) {
+    private static String describe(Exception problem) {
         String message = String.valueOf(problem.getMessage());
         if (isErrno(message, 7)) {
             return "its arguments and environment are longer than this system takes: make its config shorter";

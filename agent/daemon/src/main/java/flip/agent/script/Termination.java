@@ -43,11 +43,11 @@ final class Termination {
                 tree.terminate();
             }
         }
-        // Without the lock: while the agent ends, this runs at once, and calls others.
+        // The lock is not held here: while the agent ends, the kill runs at once, and calls back.
         Future<?> unused = threads.schedule(grace, this::kill);
     }
 
-    /** Kills all of them at once. */
+    /** Kills all processes at once. */
     void kill() {
         synchronized (this) {
             if (over) {
@@ -59,8 +59,8 @@ final class Termination {
     }
 
     /**
-     * Waits for processes that outlive their script, because only after their end nothing changes any more. They are
-     * killed after the grace.
+     * Waits for processes that outlive their script, because they may still change the host. They are killed after the
+     * grace.
      */
     void awaitRest(Duration grace) {
         if (!tree.isGoneWithin(grace)) {
@@ -69,8 +69,8 @@ final class Termination {
         }
     }
 
-    /** Ends nothing from now on. */
-    synchronized void over() {
+    /** Marks the run as over. No signal is sent after this. */
+    synchronized void finish() {
         over = true;
     }
 }

@@ -19,7 +19,7 @@ class LocalAddressTest {
     @Test
     void aFloodOfFailedSendsSeldomAsksTheHost() {
         for (int send = 0; send < 1000; send++) {
-            assertThat(own.trouble()).isEmpty();
+            assertThat(own.problem()).isEmpty();
         }
 
         assertThat(questions).hasValueBetween(1, 100);
@@ -27,10 +27,10 @@ class LocalAddressTest {
 
     @Test
     void aLaterLossIsStillNoticed() {
-        assertThat(own.trouble()).isEmpty();
+        assertThat(own.problem()).isEmpty();
 
         isHere.set(false);
 
-        await().until(() -> own.trouble().isPresent());
+        await().until(() -> own.problem().isPresent());
     }
 }

@@ -33,7 +33,7 @@ class TerminationTest {
     @Test
     void noProcessIsEndedAfterTheEndOfTheRun() {
         threads.shutdown();
-        termination.over();
+        termination.finish();
 
         termination.begin(Duration.ZERO);
         termination.kill();
