@@ -19,10 +19,10 @@ import java.util.Optional;
 final class Acceptor {
     private final LocalServer self;
     private final VotePolicy votePolicy;
-    private Optional<Question> lastQuestion = Optional.empty();
+    private Optional<PrepareRequest> lastPrepare = Optional.empty();
 
-    /** Question of step 1, and its sender. */
-    private record Question(ServerId from, Message.Prepare prepare) {}
+    /** The latest prepare request, and its sender. */
+    private record PrepareRequest(ServerId from, Message.Prepare prepare) {}
 
     Acceptor(LocalServer self, VotePolicy votePolicy) {
         this.self = self;
@@ -35,7 +35,7 @@ final class Acceptor {
         if (!takesPartIn(from, round, effects)) {
             return;
         }
-        lastQuestion = Optional.of(new Question(from, prepare));
+        lastPrepare = Optional.of(new PrepareRequest(from, prepare));
         self.stateTracker().promised(round.ballot());
         ImmutableList.Builder<Vote> answers = ImmutableList.builder();
         for (Change change : prepare.changes()) {
@@ -59,12 +59,15 @@ final class Acceptor {
      */
     void answerAgain(Moment now, Effects effects) {
         Ballot promised = self.stateTracker().current().promised();
-        lastQuestion
+        lastPrepare
                 .filter(last -> last.prepare().round().ballot().equals(promised))
                 .ifPresent(last -> prepare(now, last.from(), last.prepare(), effects));
     }
 
-    /** Takes step 3: accepts the view, unless this voter objects. Then it does not answer, and is asked again. */
+    /**
+     * Takes step 3: accepts the view, unless this voter objects. A voter that objects does not answer, and is asked
+     * again.
+     */
     void accept(Moment now, ServerId from, Message.Accept accept, Effects effects) {
         Round round = accept.round();
         View view = accept.view();
@@ -78,7 +81,7 @@ final class Acceptor {
         self.proposedDowns().asked(view, before.knownView());
         Optional<String> objection = votePolicy.objection(now, view);
         if (objection.isPresent()) {
-            effects.note(new Notice.Told(
+            effects.note(new Notice.Generic(
                             Notice.Code.VIEW_REFUSED,
                             "objected to view " + view.epoch() + " in round " + round.ballot() + ": " + objection.get())
                     .with("epoch", view.epoch()));
@@ -129,8 +132,7 @@ final class Acceptor {
             return view.isVoter(self.id(), before.identity());
         }
         View known = before.knownView();
-        // Of the known epoch only the known view can be chosen. To accept another one would block
-        // grants for nothing.
+        // The known view is chosen for its epoch. Accepting another view of that epoch would only block grants.
         return view.clusterId() == known.clusterId() && (view.epoch() > known.epoch() || view.equals(known));
     }
 }

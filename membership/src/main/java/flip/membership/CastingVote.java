@@ -18,18 +18,20 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Decides when this voter of a pair asks the witness, when it wins or yields, and when the pair needs a new generation.
+ * Decides when this voter of a pair asks the witness for the casting vote, when it yields that vote, and when the pair
+ * needs a new generation.
  *
- * <p>The witness answers one question in each generation: which voter may go on alone? The quorums are both voters, or
- * the winner. So the winner is in every quorum and in every lease, and all other rules hold unchanged. Compare Cheap
- * Paxos (Lamport and Massa 2004). A win lasts as long as its generation. A new one asks the question anew. It begins
- * when the two meet again, or when the winner stops alone ({@link HandoffProtocol}).
+ * <p>The witness answers one question in each generation: which voter has the casting vote? The code calls that voter
+ * the winner. The quorums are both voters, or the winner. So the winner is in every quorum and in every lease, and all
+ * other rules hold unchanged. Compare Cheap Paxos (Lamport and Massa 2004). A win lasts as long as its generation. The
+ * next generation asks the question again. A generation begins when the two meet again, or when the winner stops alone
+ * ({@link HandoffProtocol}).
  *
  * <p>W1 to W10 are in docs/internals/design.md, "A witness".
  */
 final class CastingVote {
     /** Time after a pause in which this server claims last. A host that has stalled once often does so again. */
-    private static final Duration DOUBT_PERIOD = Duration.ofSeconds(10);
+    private static final Duration STALL_PENALTY_PERIOD = Duration.ofSeconds(10);
 
     /** Longest time for which a stop waits for one step of the agreement. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
@@ -63,17 +65,17 @@ final class CastingVote {
 
     private Moment retryAt = Moment.NEVER;
 
-    /** No silence of the peer counts before this moment: the start, and later by each pause of this process. */
+    /** The peer's silence counts only from this moment. Each pause of this process moves the moment forward. */
     private Moment awakeSince;
 
-    private Moment doubtUntil = Moment.NEVER;
+    private Moment stallPenaltyUntil = Moment.NEVER;
     private boolean isCarrierMissing;
 
     /** W2: whether this server could neither serve with a win, nor hear that its peer is back. */
     private boolean isUnplugged;
 
     /** Start of the write that shows whether the disk could keep a win; NEVER while there is no need to claim. */
-    private Moment trialWriteAt = Moment.NEVER;
+    private Moment testWriteAt = Moment.NEVER;
 
     /** Whether this server has claimed since it lost its peer. The first claim waits for no pause. */
     private boolean isRetrying;
@@ -132,14 +134,14 @@ final class CastingVote {
         if (now.isAfter(due) && self.stateTracker().isReady() && self.peer().isPresent()) {
             awakeSince = silentSince().plus(now.since(due));
             if (now.since(lastEventAt).compareTo(self.pingTimeout().dividedBy(2)) >= 0) {
-                doubtItself(now);
+                hostStalled(now);
             }
         }
     }
 
-    /** Notes that this host has just stood still. */
-    void doubtItself(Moment now) {
-        doubtUntil = now.plus(DOUBT_PERIOD);
+    /** Notes that this host has just stalled, so that its peer may claim first. */
+    void hostStalled(Moment now) {
+        stallPenaltyUntil = now.plus(STALL_PENALTY_PERIOD);
     }
 
     void stopBegan(Moment now) {
@@ -156,16 +158,16 @@ final class CastingVote {
             return;
         }
         isRefused = true;
-        client.forget();
+        client.cancel();
         if (outcome().hasWon()) {
             setOutcome(Outcome.SUSPENDED);
         }
-        if (local.isLiving()) {
+        if (local.isActive()) {
             local.end(peer() + " refuses the state of this server", effects);
         }
     }
 
-    /** Forgets all of the generation that has ended. */
+    /** Resets the state that belongs to the generation that has ended. */
     void generationEntered() {
         mayHaveClaimed = false;
         mayHaveYielded = false;
@@ -174,7 +176,7 @@ final class CastingVote {
         retryAt = Moment.NEVER;
         isRetrying = false;
         isClaimStored = false;
-        client.forget();
+        client.cancel();
         tester.generationEntered();
         handoff.generationEntered();
     }
@@ -201,13 +203,13 @@ final class CastingVote {
         if (isRefused) {
             return;
         }
-        tryDisk(now);
-        if (outcome() == Outcome.OPEN && self.peerSays(Header.Flag.YIELDED)) {
+        testDisk(now);
+        if (outcome() == Outcome.OPEN && self.peerHasFlag(Header.Flag.YIELDED)) {
             win(peer() + " has stopped", effects);
         } else if (outcome() == Outcome.OPEN && mayYield(now)) {
             setOutcome(Outcome.YIELDED);
         }
-        if (!now.isBefore(askAt())) {
+        if (!now.isBefore(nextClaimAt())) {
             mayHaveClaimed = true;
             isRetrying = true;
             asksAsSenior = outcome() == Outcome.OPEN && isSenior() && now.isBefore(local.leaseUntil());
@@ -222,14 +224,14 @@ final class CastingVote {
      */
     private boolean mayYield(Moment now) {
         View known = self.knownView();
-        // So the peer knows of this stop, and does not yield, too.
+        // An answer shows that the peer knows of this stop, and will not yield, too.
         boolean hasAnswered = !self.peerIdentity().reachedAt().isBefore(stopBeganAt);
         // A new view shows that the peer's disk works.
         boolean hasWritten = known.epoch() > epochAtStop || !known.isUp(self.id());
         return hasAnswered && hasWritten && isHandingOver(now);
     }
 
-    /** W9: tests the store for a stop, stores what the peer has missed, or looks for what this server has missed. */
+    /** W9: tests the store before a stop, stores a handoff record for the peer, or reads the peer's record. */
     private void updateHandoff(Moment now, Effects effects) {
         if (hasLost || self.peerIdentity().isInGenerationOf(self.knownView())) {
             handoff.peerCaughtUp();
@@ -249,7 +251,11 @@ final class CastingVote {
 
     /** Returns whether this winner stops, and its peer cannot take the vote from it (W5). */
     private boolean mustHandOff(Moment now) {
-        return isStore() && local.isStopping() && outcome() == Outcome.WON && !state().isSplit() && !goesOn(now);
+        return isStore()
+                && local.isStopping()
+                && outcome() == Outcome.WON
+                && !state().isSplit()
+                && !isPeerOperational(now);
     }
 
     /** W9: returns whether this winner may end its generation alone. It holds nothing, and the store works. */
@@ -274,29 +280,32 @@ final class CastingVote {
                     Moment.later(local.releasedAt(), handoff.answeredAt()).plus(STOP_TIMEOUT));
         }
         // A peer that stops, too, may have yielded just before.
-        boolean isNeeded = isHandingOver(now) || (isInContact(now) && peerHas(Header.Flag.STOPPING));
+        boolean isNeeded = isHandingOver(now) || (isInContact(now) && peerHasFlagInAnyGeneration(Header.Flag.STOPPING));
         Duration slowestWrite = Comparators.max(
                 self.writeLatency().estimate(now), self.peerIdentity().writeLatency());
-        // A yield follows a view, which takes several writes. A disk that hangs is not worth that wait.
+        // A yield follows a view, which takes several writes. The stop does not wait that long for a disk that hangs.
         Duration limit = isHandingOver(now) && slowestWrite.compareTo(self.pingTimeout()) < 0
                 ? Comparators.max(STOP_TIMEOUT, self.pingTimeout())
                 : self.pingTimeout();
         return isNeeded && now.isBefore(local.releasedAt().plus(limit));
     }
 
-    /** W2: has the state written shortly before a claim. A win that is never durable would only make the peer lose. */
-    private void tryDisk(Moment now) {
-        if (now.isBefore(tryDiskAt())) {
-            trialWriteAt = Moment.NEVER;
+    /**
+     * W2: tests the disk with a write shortly before a claim. A win that is never durable would only make the peer
+     * lose.
+     */
+    private void testDisk(Moment now) {
+        if (now.isBefore(diskTestAt())) {
+            testWriteAt = Moment.NEVER;
             isRetrying = false;
-        } else if (trialWriteAt.equals(Moment.NEVER)) {
-            trialWriteAt = now;
+        } else if (testWriteAt.equals(Moment.NEVER)) {
+            testWriteAt = now;
             self.stateTracker().rewrite();
         }
     }
 
-    /** A peer that works is never silent for so long, because G is at most L / 3. */
-    private Moment tryDiskAt() {
+    /** Moment at which the disk is tested. A healthy peer is never silent for that long, because G is at most L / 3. */
+    private Moment diskTestAt() {
         if (!isStore() || !mayClaim()) {
             return Moment.FOREVER;
         }
@@ -307,7 +316,8 @@ final class CastingVote {
 
     /** Returns whether the peer has said itself that it cannot go on. */
     private boolean isPeerLost() {
-        return self.peerIdentity().isSilentSinceLastWill() || (isStore() && peerHas(Header.Flag.DISK));
+        return self.peerIdentity().isSilentSinceLastWill()
+                || (isStore() && peerHasFlagInAnyGeneration(Header.Flag.DISK));
     }
 
     private boolean mayClaim() {
@@ -325,19 +335,22 @@ final class CastingVote {
 
     /** W4: a win by yield goes to the store, too. A peer that forgets its yield then loses there. */
     private boolean isWinUnstored() {
-        return outcome() == Outcome.WON && !isClaimStored && self.peerSays(Header.Flag.YIELDED) && !local.isStopping();
+        return outcome() == Outcome.WON
+                && !isClaimStored
+                && self.peerHasFlag(Header.Flag.YIELDED)
+                && !local.isStopping();
     }
 
     /** Moment at which the next request is due, if the peer stays silent. */
-    private Moment askAt() {
+    private Moment nextClaimAt() {
         // W6: the next start must know in which generation this one may have claimed.
         if (client.isWaiting() || self.witness().equals(Witness.NONE) || !self.isGenerationDurable()) {
             return Moment.FOREVER;
         }
         if (!isStore()) {
-            // Before the peer is down, its addresses show no second winner.
+            // While the peer is up it may hold addresses, so an answer would not prove a second winner.
             boolean isWatching = outcome() == Outcome.WON
-                    && looksForSecondWinner()
+                    && checksForSecondWinner()
                     && !self.knownView().isUp(peer());
             return mayClaim() || isWatching ? claimAt(true) : Moment.FOREVER;
         }
@@ -345,7 +358,7 @@ final class CastingVote {
             return backoff.notBefore();
         }
         boolean canWrite =
-                !trialWriteAt.equals(Moment.NEVER) && self.writeLatency().hasWrittenSince(trialWriteAt);
+                !testWriteAt.equals(Moment.NEVER) && self.writeLatency().hasWrittenSince(testWriteAt);
         if (!mayClaim() || !canWrite) {
             return Moment.FOREVER;
         }
@@ -360,19 +373,19 @@ final class CastingVote {
      * I20: of two winners, one must keep asking for the addresses. A stray device would suspend that win, so a win by
      * yield is spared. The server that has yielded asks in its place, if it starts again and wins.
      */
-    private boolean looksForSecondWinner() {
-        return !self.peerSays(Header.Flag.YIELDED) && (isOutranked() || mayHaveYielded);
+    private boolean checksForSecondWinner() {
+        return !self.peerHasFlag(Header.Flag.YIELDED) && (isOutranked() || mayHaveYielded);
     }
 
     /** W2: the server that can serve best asks first. */
     private Duration claimDelay(boolean isGateway) {
         Duration lease = self.pingTimeout();
-        if (isGateway && self.peerSays(Header.Flag.CASTING_VOTE)) {
+        if (isGateway && self.peerHasFlag(Header.Flag.CASTING_VOTE)) {
             // If the peer lives, it takes the addresses after L + g, and then answers for them.
             return lease.plus(self.timing().longestBinding());
         }
-        if (!isGateway && (isCarrierMissing || silentSince().isBefore(doubtUntil))) {
-            // After any other server, also if that one has noticed the silence a ping later.
+        if (!isGateway && (isCarrierMissing || silentSince().isBefore(stallPenaltyUntil))) {
+            // This server claims after its peer, even if the peer notices the silence one ping later.
             return lease.plus(self.timing().guard()).plus(lease.dividedBy(2));
         }
         if (ownership == Ownership.DRAINED || isLessFit()) {
@@ -397,8 +410,8 @@ final class CastingVote {
     }
 
     /**
-     * W8: returns whether this server gives way to the second winner that has sent this. One that serves stays, so that
-     * a server which returns takes nothing from it.
+     * W8: returns whether this server gives way to the second winner that has sent the header. The winner that serves
+     * stays, so that a returning server takes nothing from it.
      */
     boolean givesWayTo(Header other) {
         if (other.generation() > self.knownView().generation()) {
@@ -408,21 +421,21 @@ final class CastingVote {
         return isSuspended == other.flags().contains(Header.Flag.WIN_SUSPENDED) ? isOutranked() : isSuspended;
     }
 
-    /** Ids decide between two winners. Their priorities may differ by then. */
+    /** Ids break the tie between two winners, because the two may have different priorities in force. */
     private boolean isOutranked() {
         return self.id().compareTo(peer()) > 0;
     }
 
-    /** W8: stops deciding alone, for as long as the other winner is heard. */
+    /** W8: suspends the casting vote, for as long as the other winner is heard. */
     void giveWay(Moment now) {
         setOutcome(Outcome.SUSPENDED);
-        client.forget();
+        client.cancel();
         retryAt = now.plus(self.pingTimeout());
     }
 
     void answered(Moment now, WitnessAnswer answer, Effects effects) {
         tester.answered(now, answer, effects);
-        if (!client.takes(answer)) {
+        if (!client.complete(answer)) {
             return;
         }
         answeredAt = now;
@@ -442,9 +455,9 @@ final class CastingVote {
         tester.requestSucceeded(effects);
         if (winner.get().equals(peer()) && outcome() != Outcome.WON) { // A yield outweighs an earlier claim.
             hasLost = true;
-            decided(peer(), "the witness has heard it first", effects);
+            decided(peer(), "it asked the witness first", effects);
         } else if (outcome() == Outcome.OPEN || outcome() == Outcome.SUSPENDED) { // W4: a yield is never taken back.
-            win("the witness has heard it first", effects);
+            win("it asked the witness first", effects);
         }
     }
 
@@ -457,18 +470,19 @@ final class CastingVote {
         if (outcome() == Outcome.WON) {
             if (probed.isAddressInUse()) {
                 setOutcome(Outcome.SUSPENDED);
-                // Both winners may have asked. They must not claim again in step.
+                // Both winners may have asked. Different delays keep them from claiming at the same time again.
                 retryAt = isOutranked() ? now.plus(self.pingTimeout()) : retryAt;
-                effects.note(new Notice.Told(
-                        Notice.Code.WITNESS_FAILED,
-                        "another host answers for an address of the cluster, so this server stops deciding alone"));
+                effects.note(
+                        new Notice.Generic(
+                                Notice.Code.WITNESS_FAILED,
+                                "another host answers for an address of the cluster, so this server suspends its casting vote"));
             }
         } else if (!probed.gatewayAnswers()) {
             tester.requestFailed(now, WitnessClient.failure(probed), effects);
         } else if (asksAsSenior ? now.isBefore(local.leaseUntil()) : !probed.isAddressInUse()) {
             win("it reaches the gateway", effects);
         } else if (hasSeenOwner && !hadSeenOwner) {
-            effects.note(new Notice.Told(
+            effects.note(new Notice.Generic(
                             Notice.Code.WITNESS_DECIDED,
                             "another host answers for an address of the cluster, so this server does not take over")
                     .with("server", peer()));
@@ -482,7 +496,8 @@ final class CastingVote {
         }
         return outcome() == Outcome.WON
                 ? !self.hasCastingVote(self.knownView(), self.id())
-                : !answeredAt.isAfter(silentSince()) && (client.isWaiting() || !askAt().equals(Moment.FOREVER));
+                : !answeredAt.isAfter(silentSince())
+                        && (client.isWaiting() || !nextClaimAt().equals(Moment.FOREVER));
     }
 
     /** W3: the win counts when it is durable. */
@@ -492,7 +507,7 @@ final class CastingVote {
     }
 
     private static void decided(ServerId winner, String why, Effects effects) {
-        effects.note(new Notice.Told(Notice.Code.WITNESS_DECIDED, winner + " decides alone, because " + why)
+        effects.note(new Notice.Generic(Notice.Code.WITNESS_DECIDED, winner + " has the casting vote, because " + why)
                 .with("server", winner));
     }
 
@@ -501,7 +516,7 @@ final class CastingVote {
         return self.peer().isPresent()
                 && (mayHaveClaimed || outcome() != Outcome.OPEN || tester.hasWinnerChanged())
                 && agreesToRenewal()
-                && (goesOn(now) || isHandingOff());
+                && (isPeerOperational(now) || isHandingOff());
     }
 
     /**
@@ -516,16 +531,20 @@ final class CastingVote {
 
     /** W4: returns whether the peer goes on, and does not have the casting vote yet. */
     private boolean isHandingOver(Moment now) {
-        return goesOn(now) && !self.peerSays(Header.Flag.CASTING_VOTE);
+        return isPeerOperational(now) && !self.peerHasFlag(Header.Flag.CASTING_VOTE);
     }
 
     /** Returns whether the peer answers, does not stop, and can write. */
-    private boolean goesOn(Moment now) {
-        return isInContact(now) && !peerHas(Header.Flag.STOPPING) && !peerHas(Header.Flag.DISK);
+    private boolean isPeerOperational(Moment now) {
+        return isInContact(now)
+                && !peerHasFlagInAnyGeneration(Header.Flag.STOPPING)
+                && !peerHasFlagInAnyGeneration(Header.Flag.DISK);
     }
 
-    /** Returns whether the peer has told this in any generation. It may not have followed into the present one. */
-    private boolean peerHas(Header.Flag flag) {
+    /**
+     * Returns whether the peer has set the flag in any generation. The peer may not have entered the present one yet.
+     */
+    private boolean peerHasFlagInAnyGeneration(Header.Flag flag) {
         return self.peerIdentity().flags().contains(flag);
     }
 
@@ -552,10 +571,10 @@ final class CastingVote {
         if (self.peer().isEmpty() || isRefused) {
             return Moment.FOREVER;
         }
-        return trialWriteAt.equals(Moment.NEVER) ? Moment.earlier(tryDiskAt(), askAt()) : askAt();
+        return testWriteAt.equals(Moment.NEVER) ? Moment.earlier(diskTestAt(), nextClaimAt()) : nextClaimAt();
     }
 
-    /** What the next message tells the other servers. A win and a yield are told only when they are durable. */
+    /** Flags for the next message. A win and a yield are reported only when they are durable. */
     Stream<Header.Flag> flags() {
         Outcome durable = self.stateTracker().durable().witness().outcome();
         Stream.Builder<Header.Flag> flags = Stream.builder();
@@ -580,17 +599,19 @@ final class CastingVote {
         if (!known.hasWitness()) {
             return Optional.empty();
         }
-        // By the gateway, this server may have won after the other one.
+        // With the gateway, both servers may have won. The status then names this one.
         Optional<ServerId> winner = known.voters().stream()
                 .filter(it -> self.hasCastingVote(known, it) || (hasLost && !it.equals(self.id())))
                 .max(Comparator.comparing(self.id()::equals));
         ImmutableSortedSet.Builder<ServerId> yielded = ImmutableSortedSet.naturalOrder();
         ImmutableSortedSet.Builder<ServerId> notReady = ImmutableSortedSet.naturalOrder();
         for (ServerId voter : known.voters()) {
-            if (voter.equals(self.id()) ? outcome() == Outcome.YIELDED : self.says(known, voter, Header.Flag.YIELDED)) {
+            if (voter.equals(self.id())
+                    ? outcome() == Outcome.YIELDED
+                    : self.hasFlag(known, voter, Header.Flag.YIELDED)) {
                 yielded.add(voter);
             }
-            if (self.says(known, voter, Header.Flag.WITNESS_NOT_READY)) {
+            if (self.hasFlag(known, voter, Header.Flag.WITNESS_NOT_READY)) {
                 notReady.add(voter);
             }
         }

@@ -19,7 +19,7 @@ final class ClusterSwitch {
     private final RecoveryProtocol recoveryProtocol;
     private boolean begun;
 
-    /** Until then, the other winner may begin anew with the view of this server. */
+    /** End of the time in which the other winner may rejoin with the view of this server. */
     private Moment awaitedUntil = Moment.NEVER;
 
     ClusterSwitch(
@@ -36,8 +36,8 @@ final class ClusterSwitch {
     }
 
     /**
-     * Checks for another cluster, and for a recovery order. It is called after every event, because two clusters should
-     * exist together for as short as possible.
+     * Checks for another cluster, and for a recovery order. It is called after every event, so that two clusters
+     * coexist as briefly as possible.
      */
     void update(Moment now, Effects effects) {
         if (begun) {
@@ -83,7 +83,7 @@ final class ClusterSwitch {
         castingVote.giveWay(now);
         if (message.body() instanceof Message.Chosen chosen && !now.isBefore(awaitedUntil)) {
             begin(
-                    "both " + other + " and this server went on alone. What was changed here meanwhile is lost",
+                    "both " + other + " and this server had the casting vote. What was changed here meanwhile is lost",
                     StateTracker.joining(chosen.view(), self.random()),
                     effects);
         } else if (message.body() instanceof Message.Ack) {

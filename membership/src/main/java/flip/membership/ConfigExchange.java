@@ -15,8 +15,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Brings configurations to this server, and proposes those of its operator. A proposal is a compare and swap: it is
- * offered for one view after the other, while its base is in force (R21).
+ * Fetches configurations from other servers, and proposes those of its operator. A proposal is a compare and swap: it
+ * is offered for one view after the other, while its base is in force (R21).
  */
 final class ConfigExchange {
     /** Shortest life of a candidate. A long text needs time to travel, and to be read. */
@@ -103,7 +103,7 @@ final class ConfigExchange {
     /** Offers the proposal for the known view, or ends it. It is called after every event. */
     void update(Moment now, Effects effects) {
         if (self.knownConfigs().candidate(now).isPresent()) {
-            // The writes for this very candidate may be the first slow ones.
+            // The disks may turn slow only with the writes for this candidate, so its deadline is computed again.
             self.knownConfigs().setCandidateUntil(candidateSince.plus(candidacy(now)));
         }
         if (pending.isEmpty()) {
@@ -162,7 +162,7 @@ final class ConfigExchange {
         prober.announce(now, effects); // A quorum must hear which servers have the configuration.
     }
 
-    /** Takes a configuration from a handoff record. It gets on the disk in one write with its view. */
+    /** Takes a configuration from a handoff record. The configuration and its view become durable in one write. */
     void handedOff(ClusterConfig configuration) {
         if (configuration.configVersion().equals(self.knownView().configVersion())) {
             self.knownConfigs().takeInForce(configuration);
@@ -205,7 +205,7 @@ final class ConfigExchange {
         }
         if (!self.knownConfigs().isRefused(offer.configVersion())) {
             self.knownConfigs().refused(offer.configVersion());
-            effects.note(new Notice.Told(
+            effects.note(new Notice.Generic(
                     Notice.Code.CONFIG_REFUSED,
                     "version "
                             + offer.configVersion().version()

@@ -99,7 +99,9 @@ final class DueChanges {
                 .candidate(now)
                 .filter(candidate -> hasDocument() && isAgreeable(now, known, candidate))
                 .ifPresent(candidate -> changes.add(new Change.Configure(candidate.configVersion())));
-        known.recoveryHistory().vacant().forEach(id -> seating(now, id).ifPresent(generations::add));
+        known.recoveryHistory()
+                .vacant()
+                .forEach(id -> admissionToVacantSeat(now, id).ifPresent(generations::add));
         if (castingVote.isRenewalDue(now)) {
             generations.add(new Change.Renew(known.generation()));
         }
@@ -123,9 +125,9 @@ final class DueChanges {
     }
 
     /**
-     * Returns the changes for servers that say they are about to leave, and may still hold something. The next
-     * incarnation of such a server is most likely the next number. If it is not, this round was for nothing. If there
-     * are too many for a round, the first ones are returned.
+     * Returns the changes for servers that say they are about to leave, and may still hold something. Each change
+     * guesses that the next incarnation has the next number. A wrong guess only wastes a round. If there are too many
+     * for a round, the first ones are returned.
      */
     ImmutableList<Change> announced(Moment now) {
         if (!self.isVoter()) {
@@ -155,10 +157,10 @@ final class DueChanges {
         MemberIdentity member = self.members().identity(id, serverState.identity());
         boolean wantsUp = (own ? local.wants() : member.wants()) == Header.Wants.UP;
         Incarnation latest = own ? local.incarnation() : member.incarnation();
-        boolean newer = serverState.isBefore(latest) && (!own || local.isLiving());
+        boolean newer = serverState.isBefore(latest) && (!own || local.isActive());
         if (newer && (up || wantsUp) && self.isReached(now, id, serverState.identity())) {
-            // A server that has gone may have told each voter another number. All of them agree to
-            // its end.
+            // A server that is gone may have sent each voter a different number. So it is voted down instead, to which
+            // all can agree.
             return Optional.of(wantsUp ? new Change.Up(id, latest) : new Change.Out(id, latest));
         }
         if (own) {
@@ -191,7 +193,7 @@ final class DueChanges {
     }
 
     /** Gives a vacant seat to a server that is in the cluster already. */
-    private Optional<Change> seating(Moment now, ServerId id) {
+    private Optional<Change> admissionToVacantSeat(Moment now, ServerId id) {
         return self.knownView()
                 .stateOf(id)
                 .filter(it -> it.identity() != 0 && self.isReached(now, id, it.identity()))

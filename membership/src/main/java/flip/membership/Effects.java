@@ -42,7 +42,7 @@ final class Effects {
         effects.add(new Effect.Note(notice));
     }
 
-    /** Notes at most once in a minute. */
+    /** Adds the notice if the rate limit allows it. */
     void note(Moment now, RateLimit limit, Notice notice) {
         if (limit.tryAcquire(now)) {
             note(notice);
@@ -56,8 +56,8 @@ final class Effects {
     /** Returns all effects. The write comes before the messages that wait for it. */
     List<Effect> complete() {
         stateTracker.flush().ifPresent(effects::add);
-        for (Effect.Send say : whenDurable) {
-            effects.add(new Effect.Send(say.to(), say.body(), stateTracker.bindingNumber()));
+        for (Effect.Send send : whenDurable) {
+            effects.add(new Effect.Send(send.to(), send.body(), stateTracker.bindingNumber()));
         }
         whenDurable.clear();
         return List.copyOf(effects);

@@ -23,14 +23,14 @@ import java.util.TreeMap;
  * for ever. An incarnation may ask before it is up, so that its first view already respects the request.
  */
 final class ExclusionRequests {
-    private record Asked(
+    private record Request(
             Moment heardAt,
             Incarnation incarnation,
             long sequenceNumber,
             ImmutableList<Exclusion> exclusions,
             ServerConditions conditions) {}
 
-    private final TreeMap<ServerId, Asked> asked = new TreeMap<>();
+    private final TreeMap<ServerId, Request> asked = new TreeMap<>();
 
     /** Replaces the earlier request of a server. */
     void asked(
@@ -40,26 +40,26 @@ final class ExclusionRequests {
             long sequenceNumber,
             ImmutableList<Exclusion> groups,
             ServerConditions conditions) {
-        Asked before = asked.get(by);
+        Request before = asked.get(by);
         boolean own = groups.stream().allMatch(exclusion -> exclusion.server().equals(by));
         // Sequence numbers are comparable only within one identity. A new disk begins anywhere.
         if (own
                 && (before == null
                         || before.incarnation().identity() != incarnation.identity()
                         || before.sequenceNumber() <= sequenceNumber)) {
-            asked.put(by, new Asked(now, incarnation, sequenceNumber, groups, conditions));
+            asked.put(by, new Request(now, incarnation, sequenceNumber, groups, conditions));
         }
     }
 
     /** Returns whether the latest request of the server has this exclusion; empty when no request counts. */
     Optional<Boolean> wants(Exclusion exclusion, View known) {
-        return ofTheLiving(exclusion.server(), known)
+        return validRequest(exclusion.server(), known)
                 .map(request -> request.exclusions().contains(exclusion));
     }
 
     /**
-     * Forgets requests that were not repeated for so long. A server repeats its request in every period until the view
-     * has it. So a withdrawn request is not proposed for ever where the withdrawal was not heard.
+     * Forgets requests that were not repeated within that time. A server repeats its request in every period until the
+     * view has it. Without the expiry, a voter that missed a withdrawal would propose the request for ever.
      */
     void forget(Moment now, Duration longest) {
         asked.values().removeIf(request -> now.since(request.heardAt()).compareTo(longest) > 0);
@@ -70,18 +70,19 @@ final class ExclusionRequests {
      * if it has nothing to report, and would come up with conditions that are not its own (I13).
      */
     void forgetSuperseded(ServerId server, Incarnation latest, View known) {
-        Asked request = asked.get(server);
+        Request request = asked.get(server);
         if (request != null && latest.isAfter(request.incarnation()) && !known.isUp(server, request.incarnation())) {
             asked.remove(server);
         }
     }
 
-    private Optional<Asked> ofTheLiving(ServerId server, View known) {
-        return Optional.ofNullable(asked.get(server)).filter(request -> isLiving(known, server, request.incarnation()));
+    private Optional<Request> validRequest(ServerId server, View known) {
+        return Optional.ofNullable(asked.get(server))
+                .filter(request -> isCurrent(known, server, request.incarnation()));
     }
 
     /** Returns whether an incarnation is up in the view, or newer than the one in the view. */
-    static boolean isLiving(View known, ServerId server, Incarnation incarnation) {
+    static boolean isCurrent(View known, ServerId server, Incarnation incarnation) {
         return known.isUp(server, incarnation)
                 || known.stateOf(server)
                         .filter(serverState -> incarnation.isAfter(serverState.incarnation()))
@@ -91,8 +92,8 @@ final class ExclusionRequests {
     /** Returns all requested exclusions that the view lacks. */
     List<Exclusion> missingIn(View view) {
         List<Exclusion> missing = new ArrayList<>();
-        for (Map.Entry<ServerId, Asked> each : asked.entrySet()) {
-            if (isLiving(view, each.getKey(), each.getValue().incarnation())) {
+        for (Map.Entry<ServerId, Request> each : asked.entrySet()) {
+            if (isCurrent(view, each.getKey(), each.getValue().incarnation())) {
                 missing.addAll(each.getValue().exclusions());
             }
         }
@@ -113,7 +114,7 @@ final class ExclusionRequests {
 
     /** Returns whether the latest request of the server has exactly these conditions. */
     boolean wants(Change.SetConditions change, View known) {
-        return ofTheLiving(change.server(), known)
+        return validRequest(change.server(), known)
                 .filter(request -> request.conditions().equals(change.conditions()))
                 .isPresent();
     }
@@ -122,7 +123,7 @@ final class ExclusionRequests {
     List<Change.SetConditions> conditionChanges(View view) {
         List<Change.SetConditions> changes = new ArrayList<>();
         asked.forEach((server, request) -> {
-            if (isLiving(view, server, request.incarnation())
+            if (isCurrent(view, server, request.incarnation())
                     && !request.conditions().equals(view.conditionsOf(server))) {
                 changes.add(new Change.SetConditions(server, request.conditions()));
             }
@@ -145,13 +146,13 @@ final class ExclusionRequests {
 
     /** Returns the conditions in the latest request of a server. */
     ServerConditions conditionsOf(ServerId server) {
-        Asked request = asked.get(server);
+        Request request = asked.get(server);
         return request == null ? ServerConditions.NONE : request.conditions();
     }
 
     /** Returns the exclusions in the latest request of a server. */
     ImmutableList<Exclusion> of(ServerId server) {
-        Asked request = asked.get(server);
+        Request request = asked.get(server);
         return request == null ? ImmutableList.of() : request.exclusions();
     }
 }

@@ -8,12 +8,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Latest views of other clusters, as their servers tell them. This server never acts on them. They tell whether another
- * cluster has replaced its own by a recovery order.
+ * Latest views of other clusters, as their servers report them. This server never acts on these views. They only show
+ * whether another cluster has replaced its own by a recovery order.
  */
 final class ForeignViews {
     /**
-     * Most foreign clusters. More cannot come of operators' mistakes. The oldest entry is dropped, and asked for again.
+     * Most foreign clusters that are remembered. Mistakes of operators do not cause more. The oldest entry is dropped,
+     * and asked for again.
      */
     private static final int MAX_CLUSTERS = 4;
 
@@ -24,7 +25,7 @@ final class ForeignViews {
         this.self = self;
     }
 
-    /** Takes a view that a server of another cluster told. */
+    /** Takes a view from a server of another cluster. */
     void received(View view) {
         View before = received.get(view.clusterId());
         if (before == null || before.epoch() < view.epoch()) {

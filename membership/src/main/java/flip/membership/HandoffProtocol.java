@@ -12,7 +12,7 @@ import java.util.Optional;
  *
  * <p>A winner that stops alone tests the store, and ends its generation. Then it stores the new view and its document
  * under a name of the old generation. The peer reads that name, and takes the view like any other chosen one. So the
- * record needs no safety rule of its own but one: it has only a view that is known to be chosen.
+ * record needs only one safety rule: its view must be known to be chosen.
  *
  * <p>The disk keeps only the generation from which records are missing. Each is made from the newest view when it is
  * stored. So a record that has failed needs no room, however often the winner stops meanwhile.
@@ -26,7 +26,7 @@ final class HandoffProtocol {
         UNTESTED,
         TESTING,
         PASSED,
-        /** A request has failed. The stop waits for no other one. */
+        /** A request has failed. The stop does not wait for further requests. */
         FAILED
     }
 
@@ -55,9 +55,9 @@ final class HandoffProtocol {
         client = new WitnessClient(self, WitnessClient.Purpose.HANDOFF);
     }
 
-    /** Forgets all of the generation that has ended. */
+    /** Resets the state that belongs to the generation that has ended. */
     void generationEntered() {
-        client.forget();
+        client.cancel();
         stage = Stage.UNTESTED;
         readAt = Moment.NEVER;
         rejection = "";
@@ -70,7 +70,7 @@ final class HandoffProtocol {
 
     /**
      * Tests the store, once in a stop. The test stores a record of the present view under a name that nobody reads. So
-     * it also shows that the real one will fit.
+     * the test also shows that the real record will fit.
      */
     void test(Moment now, Effects effects) {
         if (stage == Stage.UNTESTED && !client.isWaiting()) {
@@ -110,7 +110,7 @@ final class HandoffProtocol {
         client.put(now, generation, suffix, new Handoff(view, text), effects);
     }
 
-    /** Looks for the record of the present generation, now and then. */
+    /** Polls the store for the record of the present generation. */
     void read(Moment now, Effects effects) {
         if (!client.isWaiting() && !now.isBefore(Moment.later(readAt, backoff.notBefore()))) {
             isReading = true;
@@ -125,16 +125,16 @@ final class HandoffProtocol {
 
     /** Takes an answer, if it is for this class. Returns the record that it brings, if that is valid. */
     Optional<Received> answered(Moment now, WitnessAnswer answer, Effects effects) {
-        if (!client.takes(answer)) {
+        if (!client.complete(answer)) {
             return Optional.empty();
         }
         answeredAt = now;
         if (answer instanceof WitnessAnswer.Unknown unknown) {
             if (local.isStopping() && !isReading) {
                 stage = Stage.FAILED;
-                effects.note(new Notice.Told(
+                effects.note(new Notice.Generic(
                         Notice.Code.WITNESS_FAILED,
-                        "no handoff record is stored, so %s cannot go on alone until this server is back"
+                        "no handoff record is stored, so %s cannot get the casting vote until this server is back"
                                 .formatted(self.peer().orElseThrow())));
             }
             tester.requestFailed(now, unknown.reason(), effects);
@@ -150,7 +150,7 @@ final class HandoffProtocol {
         } else if (state().unstoredFrom() == storing) {
             boolean isLast = storing + 1 >= self.knownView().generation();
             self.stateTracker().witness(state().withUnstoredFrom(isLast ? 0 : storing + 1));
-            effects.note(new Notice.Told(
+            effects.note(new Notice.Generic(
                     Notice.Code.WITNESS_DECIDED,
                     "the store has the handoff record, so %s can go on without this server"
                             .formatted(self.peer().orElseThrow())));
@@ -186,7 +186,7 @@ final class HandoffProtocol {
 
     private Optional<Received> reject(String why, Effects effects) {
         if (!why.equals(rejection)) {
-            effects.note(new Notice.Told(Notice.Code.WITNESS_FAILED, "the handoff record is ignored: " + why));
+            effects.note(new Notice.Generic(Notice.Code.WITNESS_FAILED, "the handoff record is ignored: " + why));
         }
         rejection = why;
         return Optional.empty();

@@ -45,16 +45,16 @@ final class JoinStatus {
     void update(Moment now, Effects effects) {
         View known = self.knownView();
         Optional<Reason> next = known.isFormed()
-                ? amongStrangers(now).or(() -> untilAdmitted(known)).map(Reason::of)
-                : Optional.of(untilFormed(now));
+                ? foreignClusterReason(now).or(() -> admissionReason(known)).map(Reason::of)
+                : Optional.of(formationReason(now));
         if (next.isPresent() && !next.map(Reason::steady).equals(steadyReason())) {
-            effects.note(new Notice.Told(
+            effects.note(new Notice.Generic(
                     Notice.Code.JOIN_WAITING, "waiting: " + next.get().sentence()));
         }
         reason = next;
     }
 
-    private Reason untilFormed(Moment now) {
+    private Reason formationReason(Moment now) {
         Optional<String> obstacle = formationObstacle(now);
         if (obstacle.isPresent()) {
             return Reason.of(obstacle.get());
@@ -123,7 +123,7 @@ final class JoinStatus {
     }
 
     /** Reason for a server without a quorum that reaches servers of another cluster. */
-    private Optional<String> amongStrangers(Moment now) {
+    private Optional<String> foreignClusterReason(Moment now) {
         if (self.reachesQuorum(now)) {
             return Optional.empty();
         }
@@ -138,7 +138,7 @@ final class JoinStatus {
                         + ": on the server that is wrong, stop the agent, copy the right file, and empty data_dir");
     }
 
-    private Optional<String> untilAdmitted(View known) {
+    private Optional<String> admissionReason(View known) {
         Optional<String> unusable = self.knownConfigs().whyUnusable(known, self.id());
         if (unusable.isPresent()) {
             return unusable;

@@ -22,10 +22,10 @@ import java.util.function.Function;
  * its author saw, and the next view ends all rivals for good.
  */
 final class KnownConfigs {
-    /** Most refused versions. Of more the oldest is forgotten; it would be asked for, and refused, once more. */
+    /** Most refused versions. Beyond that the oldest is forgotten, and may be fetched and refused again. */
     private static final int MAX_REFUSED = 8;
 
-    /** Of two candidates, all servers prefer the same one. */
+    /** Order of candidates. All servers must prefer the same one. */
     private static final Comparator<ConfigVersion> PREFERENCE =
             Comparator.comparingLong(ConfigVersion::version).thenComparingLong(ConfigVersion::digest);
 
@@ -177,7 +177,7 @@ final class KnownConfigs {
         return now.isBefore(candidateUntil) ? candidate : Optional.empty();
     }
 
-    /** Returns whether a candidate had its time in vain. Only a new view ends it for good. */
+    /** Returns whether the candidate has expired without being chosen. Only a new view removes it. */
     boolean isCandidateStuck(Moment now) {
         return candidate.isPresent() && !now.isBefore(candidateUntil);
     }

@@ -67,11 +67,11 @@ final class Learner {
             return false;
         }
         if (contradictsKnown(view, known)) {
-            // Another server is mistaken, or this one was told wrong before. It keeps its view.
+            // One of the two servers has a wrong view. This server keeps its own, so that a faulty peer cannot stop it.
             effects.note(
                     now,
                     contradictions,
-                    new Notice.Told(
+                    new Notice.Generic(
                                     Notice.Code.VIEW_CONFLICT,
                                     "a server says that another view "
                                             + known.epoch()
@@ -137,7 +137,7 @@ final class Learner {
         enterGeneration(now, view);
         viewLearned(view);
         if (serverState == null) {
-            effects.note(new Notice.Told(
+            effects.note(new Notice.Generic(
                             Notice.Code.SERVER_REFUSED,
                             "the cluster does not know " + self.id() + ": its configuration has to name this server")
                     .with("server", self.id()));

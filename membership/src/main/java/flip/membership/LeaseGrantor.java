@@ -36,8 +36,8 @@ final class LeaseGrantor {
     }
 
     /**
-     * R6: length of a grant. After a restart this voter waits as long as its durable state says. So it grants no more
-     * than that.
+     * R6: length of a grant. After a restart this voter waits as long as its durable state says. So a grant must not be
+     * longer than that wait.
      */
     private Duration length() {
         Duration remembered = self.stateTracker()

@@ -48,17 +48,17 @@ final class LeaseHolder {
         return incarnation.number() != 0 && !forfeited && self.knownView().isUp(self.id(), incarnation);
     }
 
-    /** Says when the lease began or ended since the last event. */
+    /** Publishes a notice if the lease has begun or ended since the last event. */
     void reportChange(Moment now, Incarnation incarnation, Effects effects) {
         boolean holds = now.isBefore(until(incarnation));
         if (holds != leased) {
             if (holds) {
-                effects.note(new Notice.Told(Notice.Code.LEASE_HELD, "lease held: enough voters reach this server"));
+                effects.note(new Notice.Generic(Notice.Code.LEASE_HELD, "lease held: enough voters reach this server"));
             } else if (isUp(incarnation)) {
-                effects.note(new Notice.Told(Notice.Code.LEASE_LOST, "no lease: too few voters reached"));
+                effects.note(new Notice.Generic(Notice.Code.LEASE_LOST, "no lease: too few voters reached"));
             } else {
                 effects.note(
-                        new Notice.Told(Notice.Code.LEASE_ENDED, "no lease: this server is not up in the cluster"));
+                        new Notice.Generic(Notice.Code.LEASE_ENDED, "no lease: this server is not up in the cluster"));
             }
         }
         leased = holds;

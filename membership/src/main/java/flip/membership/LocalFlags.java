@@ -6,10 +6,10 @@ import flip.membership.protocol.Moment;
 import flip.membership.protocol.OverdueGroups;
 import java.time.Duration;
 
-/** Flags of this server that it tells the others. */
+/** Flags by which this server reports its own problems in each header. */
 final class LocalFlags {
-    /** Time between two writes that only show whether the disk still takes one. */
-    private static final Duration TRIAL_PERIOD = Duration.ofSeconds(10);
+    /** Time between two test writes. */
+    private static final Duration DISK_TEST_PERIOD = Duration.ofSeconds(10);
 
     private final LocalServer self;
     private final LocalIncarnation local;
@@ -17,11 +17,11 @@ final class LocalFlags {
     private boolean outdatedSettings;
     private OverdueGroups overdueGroups = OverdueGroups.NONE;
 
-    /** Moment of the last look at which no write was pending. */
+    /** Moment of the last update at which no write was pending. */
     private Moment writtenAt = Moment.NEVER;
 
-    private Moment triedAt = Moment.NEVER;
-    private ImmutableSet<Header.Flag> others = ImmutableSet.of();
+    private Moment testedAt = Moment.NEVER;
+    private ImmutableSet<Header.Flag> periodicFlags = ImmutableSet.of();
 
     LocalFlags(LocalServer self, LocalIncarnation local) {
         this.self = self;
@@ -32,9 +32,9 @@ final class LocalFlags {
         outdatedSettings = outdated;
     }
 
-    /** Returns whether a write had been pending for a long time at the last look. */
+    /** Returns whether a write had been pending for a long time at the last update. */
     boolean isDiskFailing() {
-        return others.contains(Header.Flag.DISK);
+        return periodicFlags.contains(Header.Flag.DISK);
     }
 
     OverdueGroups overdueGroups() {
@@ -47,11 +47,11 @@ final class LocalFlags {
     }
 
     /**
-     * Flags that the next message tells. Missing data are told at once, because others combine them with the settled
-     * epoch. The rest is as of the last look.
+     * Flags for the next message. Missing data are reported at once, because other servers combine that flag with the
+     * settled epoch. Detours and the disk are as of the last {@link #update}.
      */
     ImmutableSet<Header.Flag> latest() {
-        ImmutableSet<Header.Flag> all = dataMissing ? with(Header.Flag.DATA_MISSING, others) : others;
+        ImmutableSet<Header.Flag> all = dataMissing ? with(Header.Flag.DATA_MISSING, periodicFlags) : periodicFlags;
         all = outdatedSettings ? with(Header.Flag.OUTDATED_SETTINGS, all) : all;
         return local.asksToLeave() ? with(Header.Flag.LEAVING, all) : all;
     }
@@ -60,7 +60,7 @@ final class LocalFlags {
         return ImmutableSet.<Header.Flag>builder().add(one).addAll(rest).build();
     }
 
-    /** Looks for flags, once in a probe period. For each message it would take too long. */
+    /** Checks for detours and disk problems, once in a probe period. A check for each message would be too slow. */
     void update(Moment now) {
         ImmutableSet.Builder<Header.Flag> flags = ImmutableSet.builder();
         // Eight times L, so that a few lost packets set no flag.
@@ -70,22 +70,22 @@ final class LocalFlags {
                 flags.add(Header.Flag.DETOUR);
             }
         }
-        if (!self.stateTracker().isBehind() || writtenAt.equals(Moment.NEVER)) {
+        if (!self.stateTracker().hasPendingWrites() || writtenAt.equals(Moment.NEVER)) {
             writtenAt = now;
         }
-        if (now.since(writtenAt).compareTo(TRIAL_PERIOD) >= 0) {
+        if (now.since(writtenAt).compareTo(DISK_TEST_PERIOD) >= 0) {
             flags.add(Header.Flag.DISK);
         } else if (self.writeLatency().isSlow()) {
             flags.add(Header.Flag.SLOW_DISK);
         }
-        others = flags.build();
-        tryDisk(now);
+        periodicFlags = flags.build();
+        testDisk(now);
     }
 
-    /** Has the state written again from time to time. A full disk is noticed only by a write. */
-    private void tryDisk(Moment now) {
-        if (!self.stateTracker().isBehind() && now.since(triedAt).compareTo(TRIAL_PERIOD) >= 0) {
-            triedAt = now;
+    /** Rewrites the state periodically, because only a write shows that the disk is full. */
+    private void testDisk(Moment now) {
+        if (!self.stateTracker().hasPendingWrites() && now.since(testedAt).compareTo(DISK_TEST_PERIOD) >= 0) {
+            testedAt = now;
             self.stateTracker().rewrite();
         }
     }

@@ -23,11 +23,11 @@ final class LocalIncarnation {
         /** Start sweep, or full release: nothing may be acquired. */
         RELEASING,
         /** The next incarnation waits for the disk. */
-        RISING,
-        LIVING
+        PERSISTING,
+        ACTIVE
     }
 
-    /** Time after which a full release counts as slow. A quicker one is not worth a view of its own. */
+    /** Time after which a full release counts as slow. A quicker release does not justify an extra view. */
     private static final Duration SLOW_RELEASE = Duration.ofMillis(50);
 
     private final LocalServer self;
@@ -49,7 +49,7 @@ final class LocalIncarnation {
     private boolean mature;
     private boolean needed;
 
-    /** Until this moment, the server could not take data over quickly. */
+    /** Moment from which the server can take data over quickly, because its drivers run. */
     private Moment readyAt = Moment.NEVER;
 
     private boolean leaving;
@@ -57,14 +57,14 @@ final class LocalIncarnation {
     private Moment departBy = Moment.FOREVER;
 
     /**
-     * Moment by which the voters have heard the exclusions of this incarnation. If it came up before, others would
-     * release data that it cannot hold.
+     * Moment by which the voters have heard the exclusions of this incarnation. If the server came up earlier, others
+     * would release data that it cannot hold.
      */
     private Moment exclusionsKnownAt = Moment.NEVER;
 
     /**
-     * Number that is kept for the end of this run: the last will names it, and a server that leaves speaks with it. So
-     * neither needs a disk that works.
+     * Incarnation number that is reserved for the end of this one. The last will and a graceful stop use it, so neither
+     * needs a working disk.
      */
     private long finalNumber;
 
@@ -107,8 +107,8 @@ final class LocalIncarnation {
     }
 
     /**
-     * State in which this server asks the quorum to have it. It comes up only with the configuration in force, because
-     * it could not serve its data. Once it is up, that may be on its way.
+     * State in which this server asks the quorum to have it. The server comes up only when it has the configuration in
+     * force. A server that is up stays up while it fetches a newer one.
      */
     Wants wants() {
         View known = self.knownView();
@@ -123,8 +123,8 @@ final class LocalIncarnation {
         return settled;
     }
 
-    boolean isLiving() {
-        return phase == Phase.LIVING;
+    boolean isActive() {
+        return phase == Phase.ACTIVE;
     }
 
     /** Returns whether this server has run for long enough to be given data. */
@@ -166,7 +166,7 @@ final class LocalIncarnation {
         return news;
     }
 
-    /** Notes that the voters have no exclusion to hear of any more. */
+    /** Notes that this server has no exclusions to report, and so need not wait before it comes up. */
     void noExclusions() {
         exclusionsKnownAt = Moment.NEVER;
     }
@@ -177,7 +177,7 @@ final class LocalIncarnation {
      */
     void leave(Moment now, boolean hasData, Effects effects) {
         leaving = true;
-        if (hasData && isLiving() && self.reachesQuorum(now)) {
+        if (hasData && isActive() && self.reachesQuorum(now)) {
             asksToLeave = true;
             handoverUntil = now.plus(self.pingTimeout());
         } else {
@@ -245,7 +245,7 @@ final class LocalIncarnation {
                     || endReason().isPresent()) {
                 releaseAll(effects);
             }
-        } else if (isLiving() && !leaving) {
+        } else if (isActive() && !leaving) {
             endReason().ifPresent(why -> end(why, effects));
         }
     }
@@ -254,17 +254,17 @@ final class LocalIncarnation {
     void lastWillMayBeSent(Effects effects) {
         if (lastWillIssued > number) {
             leaseHolder.forfeit();
-            if (isLiving()) {
+            if (isActive()) {
                 end("the driver that had its last will is gone", effects);
             }
         }
     }
 
-    /** Ends this incarnation, and has everything released. */
+    /** Ends this incarnation, and requests the release of everything. */
     void end(String why, Effects effects) {
         beginRelease();
         leaseHolder.lapse();
-        effects.note(new Notice.Told(Notice.Code.ALL_RELEASED, "everything is released: " + why));
+        effects.note(new Notice.Generic(Notice.Code.ALL_RELEASED, "everything is released: " + why));
         effects.add(new Effect.ReleaseAll());
     }
 
@@ -312,7 +312,7 @@ final class LocalIncarnation {
      */
     void released(Moment now) {
         reserve();
-        phase = Phase.RISING;
+        phase = Phase.PERSISTING;
         releasedAt = leaving ? now : Moment.FOREVER;
         departBy = leaving ? now.plus(self.pingTimeout()) : Moment.FOREVER;
     }
@@ -340,12 +340,12 @@ final class LocalIncarnation {
     }
 
     /**
-     * Notes that a last will is handed out, and returns the incarnation that it names. It is durable, so every later
-     * incarnation is above it. Empty while there is none, or while this server is not up or about to leave.
+     * Notes that a last will is handed out, and returns the incarnation that it names. That number is durable, so every
+     * later incarnation is above it. Empty while there is none, or while this server is not up or about to leave.
      */
     Optional<Long> issueLastWill() {
         long named = self.stateTracker().durable().incarnation();
-        boolean up = isLiving() && self.knownView().isUp(self.id(), incarnation());
+        boolean up = isActive() && self.knownView().isUp(self.id(), incarnation());
         if (!up || leaving || named <= number) {
             return Optional.empty();
         }
@@ -376,10 +376,10 @@ final class LocalIncarnation {
      */
     boolean tryStart(Moment now, long installedEpoch) {
         long next = self.stateTracker().current().incarnation();
-        if (phase != Phase.RISING || self.stateTracker().durable().incarnation() != next) {
+        if (phase != Phase.PERSISTING || self.stateTracker().durable().incarnation() != next) {
             return false;
         }
-        phase = Phase.LIVING;
+        phase = Phase.ACTIVE;
         number = next;
         leaseHolder.begin();
         settled = installedEpoch;

@@ -65,7 +65,7 @@ record LocalServer(
         return timing().pingTimeout();
     }
 
-    /** Longest L + g that was ever in force here. R6 waits for so long. */
+    /** Longest L + g that was ever in force here. R6 waits for that time. */
     Duration longestBinding() {
         Duration left = stateTracker.current().recovery().longestBinding();
         return Comparators.max(Comparators.max(knownView().longestBinding(), left), timing().longestBinding());
@@ -225,7 +225,7 @@ record LocalServer(
             return false;
         }
         if (!voter.equals(id)) {
-            return says(view, voter, Header.Flag.CASTING_VOTE);
+            return hasFlag(view, voter, Header.Flag.CASTING_VOTE);
         }
         return isWinner(stateTracker.durable(), view) && isWinner(stateTracker.current(), view);
     }
@@ -243,10 +243,12 @@ record LocalServer(
         return isSameGeneration(stateTracker.durable().knownView(), knownView());
     }
 
-    /** Returns whether another server, with its identity in the view, has told this in the generation of the view. */
-    boolean says(View view, ServerId other, Header.Flag flag) {
+    /**
+     * Returns whether another server, with its identity in the view, has set the flag in the generation of the view.
+     */
+    boolean hasFlag(View view, ServerId other, Header.Flag flag) {
         return view.stateOf(other)
-                .filter(it -> members.identity(other, it.identity()).says(view, flag))
+                .filter(it -> members.identity(other, it.identity()).hasFlag(view, flag))
                 .isPresent();
     }
 
@@ -273,8 +275,8 @@ record LocalServer(
         return members.identity(peer, knownView().stateOf(peer).orElseThrow().identity());
     }
 
-    boolean peerSays(Header.Flag flag) {
-        return peerIdentity().says(knownView(), flag);
+    boolean peerHasFlag(Header.Flag flag) {
+        return peerIdentity().hasFlag(knownView(), flag);
     }
 
     boolean isFromPeer(Header header) {
@@ -284,8 +286,8 @@ record LocalServer(
     }
 
     /**
-     * W8: returns whether this server has won, and the sender has gone on without it all the same. A later generation
-     * needs the accept of the winner.
+     * W8: returns whether this server has won, and the sender has used the casting vote, too. A later generation proves
+     * that, unless this server has accepted it.
      */
     boolean isSecondWinner(Header header) {
         PersistentState state = stateTracker.current();

@@ -28,7 +28,7 @@ final class Member {
 
     private MemberIdentity current = MemberIdentity.NONE;
 
-    /** Identity that gets the echo. A new one needs that before it can prove itself. */
+    /** Identity whose sequence number this server echoes. A new identity needs an echo before it can prove itself. */
     private MemberIdentity echoed = MemberIdentity.NONE;
 
     private final RateLimit viewRequests = RateLimit.adaptive();
@@ -108,7 +108,7 @@ final class Member {
         detourSince = direct ? Moment.FOREVER : Moment.earlier(detourSince, now);
     }
 
-    /** Returns whether the member has answered only through other servers for so long. */
+    /** Returns whether the member has answered only through other servers for that time. */
     boolean isDetour(Moment now, Duration length) {
         return !detourSince.plus(length).isAfter(now);
     }
@@ -159,7 +159,7 @@ final class Member {
         return extraPing;
     }
 
-    /** Proven identities go last, so that recorded messages cannot empty a replay window. */
+    /** Removes one identity. Proven ones are removed last, so that recorded messages cannot empty a replay window. */
     private MemberIdentity forgetOldest() {
         MemberIdentity oldest = memberIdentities.values().stream()
                 .filter(it -> it != current)

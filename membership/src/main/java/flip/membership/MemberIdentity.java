@@ -18,7 +18,7 @@ import java.time.Duration;
  * highest sequence number.
  */
 final class MemberIdentity {
-    /** Identity of which nothing was ever heard. */
+    /** Placeholder for an identity that was never heard. */
     static final MemberIdentity NONE = new MemberIdentity(0);
 
     private final ReplayWindow window = new ReplayWindow();
@@ -71,10 +71,10 @@ final class MemberIdentity {
     }
 
     /**
-     * Returns whether a message with that echo may have counted before this entry was made. The window that would tell
-     * went with a forgotten entry.
+     * Returns whether a message with that echo may be a replay from before this entry was made. The replay window of
+     * that time was removed with its entry.
      */
-    boolean mayHaveCounted(long echoed) {
+    boolean mayBeReplay(long echoed) {
         return echoed <= forgottenEcho;
     }
 
@@ -96,8 +96,8 @@ final class MemberIdentity {
     }
 
     /**
-     * Notes a message that may be recorded, or come from a machine with a copy of the disk. While the real server
-     * answers, that changes nothing for it.
+     * Notes a message that may be recorded, or come from a machine with a copy of the disk. The echo stays unchanged
+     * while the real server answers.
      */
     void heardUnproven(Moment now, long sequenceNumber, boolean answers) {
         if (sequenceNumber > Math.max(highestHeard, highestProven)) {
@@ -142,21 +142,21 @@ final class MemberIdentity {
     /**
      * Notes a round trip that began at that moment.
      *
-     * @param living whether the member has an incarnation; before its start sweep is over it only votes
+     * @param active whether the member has an incarnation; before its start sweep is over it only votes
      */
-    void reached(Moment sentAt, boolean living) {
+    void reached(Moment sentAt, boolean active) {
         reachedAt = Moment.later(reachedAt, sentAt);
-        if (living) {
+        if (active) {
             activeReachedAt = Moment.later(activeReachedAt, sentAt);
         }
     }
 
-    /** Takes a pause of this server off the silence of the member. */
+    /** Subtracts a pause of this server from the silence of the member. */
     void paused(Duration length) {
         activeReachedAt = activeReachedAt.plus(length);
     }
 
-    /** Returns whether any message of this identity was surely not recorded. */
+    /** Returns whether this identity has sent a message that cannot be a replay. */
     boolean isProven() {
         return highestProven != 0;
     }
@@ -178,8 +178,8 @@ final class MemberIdentity {
         return clusterId;
     }
 
-    /** Returns whether the member has told this in the generation of that view. */
-    boolean says(View view, Header.Flag flag) {
+    /** Returns whether the member has set the flag in the generation of that view. */
+    boolean hasFlag(View view, Header.Flag flag) {
         return flags.contains(flag) && isInGenerationOf(view);
     }
 

@@ -15,7 +15,7 @@ import java.time.Duration;
  * @param settled highest epoch for which that incarnation has settled; {@link #NOT_SETTLED} when it announced none
  * @param epoch epoch of the view that the member knows
  * @param leased whether the member says that it holds a lease
- * @param flags flags that the member told last
+ * @param flags flags of the member's latest header
  * @param reached whether there was a round trip within L
  * @param silent time since the last round trip, or since the start when there was none
  * @param roundTrip smoothed round-trip time; zero before the first

@@ -39,8 +39,8 @@ final class Members {
     }
 
     /**
-     * Adds a server that no configuration names. Anybody with the key can make up such servers. So they have room only
-     * up to the number of servers that a view can have.
+     * Adds a server that no configuration names. Anybody with the key can make up such servers. So their number is
+     * limited to the size of a view.
      */
     void addUnlisted(ServerId id) {
         if (members.size() < View.MAX_SERVERS) {
@@ -69,7 +69,7 @@ final class Members {
         return member == null ? MemberIdentity.NONE : member.current();
     }
 
-    /** Takes a pause of this server off the silence of every member. */
+    /** Subtracts a pause of this server from the silence of every member. */
     void paused(Duration length) {
         restartedAt = restartedAt.plus(length);
         members.values().forEach(member -> member.paused(length));

@@ -147,7 +147,7 @@ public final class Membership {
     }
 
     /** Takes a message of this server to itself, after its state is durable. */
-    public List<Effect> heardSelf(Moment now, Message.Body body) {
+    public List<Effect> receivedFromSelf(Moment now, Message.Body body) {
         return step(
                 now,
                 effects -> dispatcher.agreementStep(
@@ -176,9 +176,9 @@ public final class Membership {
     /** Notes that all states up to that number are durable. */
     public List<Effect> persisted(Moment now, long number) {
         Effects effects = begin(now);
-        WitnessState.Outcome told = self.stateTracker().durable().witness().outcome();
+        WitnessState.Outcome before = self.stateTracker().durable().witness().outcome();
         self.stateTracker().persisted(number);
-        if (self.stateTracker().durable().witness().outcome() != told) {
+        if (self.stateTracker().durable().witness().outcome() != before) {
             prober.announce(now, effects);
         }
         self.writeLatency().persisted(now, number);
@@ -218,15 +218,15 @@ public final class Membership {
     /**
      * Notes that nothing is held outside the plan of that epoch.
      *
-     * @param isNews whether any other server may wait for that. Otherwise only those are told that may lack data
+     * @param isNews whether any other server may wait for that. Otherwise only servers that may lack data are told
      */
     public List<Effect> settled(Moment now, long epoch, boolean isNews) {
         local.settled(epoch);
         return step(now, effects -> {
             if (isNews) {
-                prober.tellAll(now, effects);
+                prober.announceToAll(now, effects);
             } else {
-                prober.tellWaiting(now, effects);
+                prober.announceToWaiting(now, effects);
             }
         });
     }
@@ -234,10 +234,10 @@ public final class Membership {
     /** Tells the others which groups this server has released, while it has not settled. */
     public List<Effect> releaseProgressed(Moment now, ReleaseProgress progress) {
         local.setReleaseProgress(progress);
-        return step(now, effects -> prober.tellAll(now, effects));
+        return step(now, effects -> prober.announceToAll(now, effects));
     }
 
-    /** Notes whose releases this server waits for. It pings them now, and in every period. */
+    /** Sets the servers whose releases this server waits for. They are pinged now, and in every period. */
     public List<Effect> awaits(Moment now, ImmutableSet<ServerId> servers) {
         return step(now, effects -> prober.awaits(now, servers, effects));
     }
@@ -252,7 +252,7 @@ public final class Membership {
         messageBuilder.flags().outdatedSettings(outdated);
     }
 
-    /** Flags that this server tells the others. */
+    /** Problems that this server reports in its headers. */
     public ImmutableSet<Header.Flag> flags() {
         return messageBuilder.flags().latest();
     }
@@ -284,7 +284,7 @@ public final class Membership {
     }
 
     /**
-     * Has a new cluster begin above this epoch, if this server forms it. The agent gives the time of day in
+     * Sets the epoch above which a new cluster begins, if this server forms it. The agent gives the time of day in
      * milliseconds. So fencing tokens also grow across a new installation on empty disks.
      */
     public void setEpochFloor(long floor) {
@@ -346,8 +346,8 @@ public final class Membership {
         self.sequenceNumbers().clockJumped(now, self.stateTracker().durable().sequenceLimit());
         // The machine may have been suspended. The monotonic clock does not show for how long.
         self.members().restartSilence(now);
-        castingVote.doubtItself(now);
-        effects.note(new Notice.Told(
+        castingVote.hostStalled(now);
+        effects.note(new Notice.Generic(
                 Notice.Code.CLOCK_JUMPED, "the clock jumped ahead: every lease has to be granted again"));
         dispatcher.grantSelf(now);
         prober.announce(now, effects);
@@ -385,7 +385,7 @@ public final class Membership {
         return castingVote.status();
     }
 
-    /** Takes the file that an operator had read here. A recovery may need it. */
+    /** Takes the local file after a reload. A recovery may need it. */
     public void fileRead(ClusterConfig file) {
         self.knownConfigs().takeFile(file);
     }
@@ -441,7 +441,7 @@ public final class Membership {
         return step(now, effects -> dispatcher.sendToAll(new Message.Contacts(contacts), effects));
     }
 
-    /** Tells another server whom this one hears on a network segment. */
+    /** Tells another server whose link probes this one hears on a network segment. */
     public List<Effect> reportLink(Moment now, ServerId to, Message.LinkReport report) {
         return step(now, effects -> effects.send(to, report));
     }
@@ -464,7 +464,7 @@ public final class Membership {
 
     private Effects begin(Moment now) {
         Effects effects = new Effects(self.stateTracker());
-        // Only the time since the last event, so that no pause is counted twice.
+        // A pause counts only from the last event, so that none is counted twice.
         Moment due = Moment.later(wakeAt, lastEventAt);
         pauseDetector.detect(now, due, this::leaseUntil, effects);
         castingVote.resumed(now, lastEventAt, due);

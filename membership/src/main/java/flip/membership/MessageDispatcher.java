@@ -66,8 +66,9 @@ final class MessageDispatcher {
         ServerId from = header.sender();
         Message.Body body = heard.body();
         if (body instanceof Message.Ping || body instanceof Message.Ack) {
-            // Before the sender hears that this incarnation wants up. Never in answer to the same.
-            tellExclusions(from, effects);
+            // The sender must know the exclusions before it hears that this incarnation wants up. An exclusion request
+            // gets no such answer, which would loop.
+            repeatExclusionsTo(from, effects);
         }
         boolean isRequest = body instanceof Message.Ping
                 || body instanceof Message.ViewWanted
@@ -82,7 +83,7 @@ final class MessageDispatcher {
                     new Incarnation(header.identity(), header.incarnation()),
                     self.sequenceNumbers().sentAt(header.echo()));
             receiver.answer(now, heard, outer, grant, effects);
-            prober.fallIntoStep(now, from);
+            prober.alignPeriod(now, from);
         } else if (body instanceof Message.Ack ack) {
             acknowledged(now, from, ack);
         } else if (body instanceof Message.Chosen chosen) {
@@ -103,7 +104,7 @@ final class MessageDispatcher {
                     .ifPresent(asked -> configExchange.offered(now, header, offered, effects));
         } else if (body instanceof Message.ExclusionRequest request) {
             Incarnation incarnation = new Incarnation(header.identity(), request.incarnation());
-            if (ExclusionRequests.isLiving(self.knownView(), from, incarnation)) {
+            if (ExclusionRequests.isCurrent(self.knownView(), from, incarnation)) {
                 self.exclusionRequests()
                         .asked(
                                 now,
@@ -135,7 +136,7 @@ final class MessageDispatcher {
      * server may have ignored earlier requests as unproven. And the view from before a restart may have exclusions that
      * the next one lacks.
      */
-    private void tellExclusions(ServerId to, Effects effects) {
+    private void repeatExclusionsTo(ServerId to, Effects effects) {
 
         Incarnation incarnation = local.incarnation();
         if (!self.exclusionRequests().isEmpty(self.id())
@@ -224,18 +225,17 @@ final class MessageDispatcher {
     }
 
     /**
-     * Pings each living voter whose grant is missing, at most some times in a period. The echo in a message ends the
-     * probe of its sender. So nothing else would ask before the next period, for instance after a cut. One more ping
-     * may not do: a voter grants nothing for the echo of an old message, such as one that the network kept during the
-     * cut.
+     * Pings each live voter whose grant is missing, at a limited rate. Otherwise the lease would wait for the next
+     * period, for instance after a cut. One extra ping may not be enough: a voter grants nothing for the echo of an old
+     * message, such as one that the network kept during the cut.
      */
     void askForGrants(Moment now, Effects effects) {
         for (Member member : withoutGrant(now)) {
-            Duration least = self.timing().gossipInterval().dividedBy(EXTRA_PINGS);
-            Duration most = self.pingTimeout().dividedBy(5);
+            Duration minPause = self.timing().gossipInterval().dividedBy(EXTRA_PINGS);
+            Duration maxPause = self.pingTimeout().dividedBy(5);
             Duration timeout = member.roundTripTime().probeTimeout(self.pingTimeout());
-            // Not before an answer can have come.
-            Duration pause = Comparators.max(least, Comparators.min(timeout, most));
+            // The next ping waits until an answer to this one can have come.
+            Duration pause = Comparators.max(minPause, Comparators.min(timeout, maxPause));
             if (member.extraPing().tryAcquire(now, pause)) {
                 prober.ping(now, member, effects);
             } else {
@@ -244,7 +244,7 @@ final class MessageDispatcher {
         }
     }
 
-    /** Other voters that live, and whose grant this server lacks although it is up. */
+    /** Other voters that are up or reached, and whose grant this server lacks although it is up. */
     private List<Member> withoutGrant(Moment now) {
         List<Member> found = new ArrayList<>();
         if (self.knownView().isUp(self.id(), local.incarnation())) {

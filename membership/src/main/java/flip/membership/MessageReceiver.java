@@ -36,8 +36,8 @@ final class MessageReceiver {
     private final MessageBuilder messageBuilder;
     private final ForeignViews foreignViews;
     private final RateLimit viewRequests = new RateLimit(Duration.ZERO, MAX_VIEW_REQUESTS);
-    private final RateLimit namesakeWarnings = Effects.warningLimit();
-    private final RateLimit strangerWarnings = Effects.warningLimit();
+    private final RateLimit duplicateIdWarnings = Effects.warningLimit();
+    private final RateLimit unknownServerWarnings = Effects.warningLimit();
     private final RateLimit clusterWarnings = Effects.warningLimit();
     private final RateLimit copyWarnings = Effects.warningLimit();
 
@@ -99,9 +99,9 @@ final class MessageReceiver {
     }
 
     /**
-     * Returns whether a request is to be answered. A server that stood still finds all pings of that time. If it
-     * answered each of them, it would keep everybody busy for longer than it stood still (StormTest). A stranger can
-     * cause such a burst, too, by keeping requests back.
+     * Returns whether a request is to be answered. After a pause, a server finds all pings of that time in its queue.
+     * Answering each would overload the cluster for longer than the pause (StormTest). An attacker can cause such a
+     * burst, too, by delaying requests.
      */
     boolean isAnswered(Moment now, Message request) {
         return !isLate(now, request)
@@ -124,8 +124,8 @@ final class MessageReceiver {
         if (header.sender().equals(self.id())) {
             effects.note(
                     now,
-                    namesakeWarnings,
-                    new Notice.Told(
+                    duplicateIdWarnings,
+                    new Notice.Generic(
                                     Notice.Code.SERVER_REFUSED,
                                     "another agent speaks as "
                                             + self.id()
@@ -134,8 +134,8 @@ final class MessageReceiver {
             return Freshness.REFUSED;
         }
         if (self.knownView().replaces(header.clusterId())) {
-            // The sender may have been removed from the configuration, and still hold something. It
-            // must hear that its cluster is gone.
+            // The sender may have been removed from the configuration, and still hold something. So it must hear that
+            // its cluster is gone.
             self.members().addUnlisted(header.sender());
         }
         if (!self.knownView().isFormed() && header.clusterId() != 0) {
@@ -146,8 +146,8 @@ final class MessageReceiver {
         if (known.isEmpty()) {
             effects.note(
                     now,
-                    strangerWarnings,
-                    new Notice.Told(
+                    unknownServerWarnings,
+                    new Notice.Generic(
                                     Notice.Code.SERVER_REFUSED,
                                     header.sender()
                                             + " has a key of this cluster, but is not in the configuration here; its"
@@ -157,7 +157,7 @@ final class MessageReceiver {
         }
         Member member = known.get();
         if (message.body() instanceof Message.StateRefused refused) {
-            // Its header proves nothing: it echoes a number of the newer state.
+            // The header of a refusal proves nothing, because it echoes a number of the newer state.
             long number = refused.sequenceNumber();
             if (self.sequenceNumbers().wasSent(number, member.id()) && !isOld(now, number)) {
                 noteStale(now, member.id(), new StaleState(self.id(), member.id(), refused.hasQuorum()), effects);
@@ -165,8 +165,7 @@ final class MessageReceiver {
             return Freshness.REFUSED;
         }
         MemberIdentity memberIdentity = member.identityOrNew(header.identity());
-        if (!self.sequenceNumbers().wasSent(header.echo(), member.id())
-                || memberIdentity.mayHaveCounted(header.echo())) {
+        if (!self.sequenceNumbers().wasSent(header.echo(), member.id()) || memberIdentity.mayBeReplay(header.echo())) {
             if (memberIdentity.isOutdated(header.sequenceNumber())) {
                 // A recorded ping must not use up the answers that a real one needs after a cut.
                 return Freshness.REFUSED;
@@ -179,7 +178,8 @@ final class MessageReceiver {
             return Freshness.UNPROVEN;
         }
         if (!memberIdentity.window().markSeen(header.sequenceNumber())) {
-            // While the member answers, this is only a recorded message. So is one with an old echo.
+            // This is a mere replay if the member answers, or if the echo is old. Otherwise the member's state is
+            // stale.
             if (memberIdentity.window().isFarBehind(header.sequenceNumber())
                     && !self.isReached(now, member.id())
                     && !isLate(now, message)) {
@@ -193,7 +193,7 @@ final class MessageReceiver {
         memberIdentity.heardProven(now, header.sequenceNumber());
         member.heardProven(memberIdentity, header.echo());
         if (self.isSecondWinner(header)) {
-            // W8: its epochs are not those of this server, so it counts as silent.
+            // W8: the sender's epochs are not those of this server, so the sender counts as silent.
             return Freshness.FRESH;
         }
         boolean isLastWill = message.body() instanceof Message.LastWill;
@@ -216,7 +216,7 @@ final class MessageReceiver {
             effects.note(
                     now,
                     clusterWarnings,
-                    new Notice.Told(Notice.Code.SERVER_REFUSED, member.id() + " " + MemberStatus.IN_OTHER_CLUSTER)
+                    new Notice.Generic(Notice.Code.SERVER_REFUSED, member.id() + " " + MemberStatus.IN_OTHER_CLUSTER)
                             .with("server", member.id()));
         }
         return Freshness.FRESH;
@@ -227,7 +227,7 @@ final class MessageReceiver {
         effects.note(
                 now,
                 copyWarnings,
-                new Notice.Told(Notice.Code.SERVER_REFUSED, state.sentence()).with("server", state.server()));
+                new Notice.Generic(Notice.Code.SERVER_REFUSED, state.sentence()).with("server", state.server()));
     }
 
     List<StaleState> staleStates(Moment now) {
@@ -237,7 +237,7 @@ final class MessageReceiver {
                 .toList();
     }
 
-    /** Returns whether a member has a lease of another cluster. It then does not give way to this one. */
+    /** Returns whether a member has a lease of another cluster. Such a member does not join this cluster. */
     private boolean isInOtherCluster(Moment now, Member member) {
         return self.knownView().isFormed()
                 && member.current().clusterId() != self.knownView().clusterId()
@@ -285,7 +285,7 @@ final class MessageReceiver {
         return missing ? Optional.of(known.configVersion()) : Optional.empty();
     }
 
-    /** Answers a ping on the way on which it came. A relayed answer counts like a direct one. */
+    /** Answers a ping over the path on which it came. A relayed answer counts like a direct one. */
     void answer(Moment now, Message ping, Message outer, LeaseGrant grant, Effects effects) {
         ServerId asker = ping.header().sender();
         Message.Ack ack = new Message.Ack(ping.header().sequenceNumber(), grant);

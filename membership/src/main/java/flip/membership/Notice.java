@@ -194,15 +194,15 @@ public sealed interface Notice {
      * @param reason why it was refused, or why the outcome is not known; else empty
      */
     record ProposalEnded(ConfigVersion proposed, Outcome outcome, String reason) implements Notice {
-        /** What has become of a proposal. */
+        /** Result of a proposal. */
         public enum Outcome {
-            /** It is in force, and on the disks of a quorum. */
+            /** The configuration is in force, and on the disks of a quorum. */
             CONFIRMED,
-            /** It was offered to nobody. */
+            /** The configuration was not offered to any voter. */
             REFUSED,
             /** Another change came first. This one never comes into force. */
             OVERTAKEN,
-            /** A quorum may have accepted it. It gets no new votes after some seconds. */
+            /** A quorum may have accepted the configuration. It gets no new votes after some seconds. */
             UNKNOWN
         }
 
@@ -253,15 +253,15 @@ public sealed interface Notice {
         }
     }
 
-    /** Notice for the operator, on which no code decides. */
-    record Told(Code code, String sentence, ImmutableMap<String, String> fields) implements Notice {
-        public Told(Code code, String sentence) {
+    /** Notice that has no type of its own: an event code, a sentence for the operator, and fields. */
+    record Generic(Code code, String sentence, ImmutableMap<String, String> fields) implements Notice {
+        public Generic(Code code, String sentence) {
             this(code, sentence, ImmutableMap.of());
         }
 
-        /** The same notice with one more field. */
-        public Told with(String name, Object value) {
-            return new Told(
+        /** Returns this notice with one more field. */
+        public Generic with(String name, Object value) {
+            return new Generic(
                     code,
                     sentence,
                     ImmutableMap.<String, String>builder()
@@ -287,7 +287,7 @@ public sealed interface Notice {
         }
     }
 
-    /** Kind of a {@link Told}. Each is the code of an event (docs/reference/events.md). */
+    /** Kind of a {@link Generic}. Each is the code of an event (docs/reference/events.md). */
     enum Code {
         ALL_RELEASED,
         CLOCK_JUMPED,

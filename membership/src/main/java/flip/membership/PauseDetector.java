@@ -20,8 +20,8 @@ final class PauseDetector {
     }
 
     /**
-     * Takes a pause of this process off the silence of all members. Silence is so counted only while this process runs.
-     * A process that pauses again and again still votes down a lost server.
+     * Subtracts a pause of this process from the silence of all members. So silence counts only while this process
+     * runs, and a process that pauses often still votes down a lost server.
      *
      * @param due moment at which {@link Membership#tick} was due
      */
@@ -29,7 +29,7 @@ final class PauseDetector {
         Duration late = now.since(due);
         if (late.compareTo(self.timing().gossipInterval()) > 0) {
             self.members().paused(late);
-            effects.note(new Notice.Told(
+            effects.note(new Notice.Generic(
                             Notice.Code.PROCESS_PAUSED,
                             "this process paused for " + late.toMillis() + " ms; no server is suspected for that")
                     .with("paused_ms", late.toMillis()));
@@ -44,14 +44,14 @@ final class PauseDetector {
     }
 
     /**
-     * Gives the others time when this server reaches a quorum again: L, and as long as it had none, 2 L at most. A
-     * partition may heal link by link. So the first voters that meet wait for the others before they vote anybody down.
-     * Until they meet, {@link VotePolicy} has them say "not yet".
+     * Delays suspicions when this server reaches a quorum again. The delay is L plus the time without a quorum, and at
+     * most 2 L. A partition may heal link by link. So the first voters that meet wait for the others before they vote
+     * anybody down. Until they meet, {@link VotePolicy} has them say "not yet".
      */
     void checkQuorum(Moment now) {
         boolean before = reachesQuorum;
         reachesQuorum = self.reachesQuorum(now);
-        // A win heals no link.
+        // A quorum by the casting vote does not show that a partition is healing.
         if (reachesQuorum && !before && !self.hasCastingVote(self.knownView(), self.id())) {
             Duration alone = Comparators.min(now.since(aloneSince), self.pingTimeout());
             self.members().restartSilence(now.plus(alone));

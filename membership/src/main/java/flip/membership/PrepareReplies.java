@@ -19,8 +19,8 @@ import java.util.stream.IntStream;
 
 /** Latest reply of each voter to step 1 of a round, and when it came. */
 final class PrepareReplies {
-    private record Answer(Moment came, long identity, Message.Promised promised) {
-        Vote opinion(int change) {
+    private record Answer(Moment receivedAt, long identity, Message.Promised promised) {
+        Vote vote(int change) {
             return promised.votes().get(change);
         }
     }
@@ -36,7 +36,7 @@ final class PrepareReplies {
         answers.put(from, new Answer(now, identity, promised));
     }
 
-    /** Number of votes of those that have replied. */
+    /** Sum of the votes of the voters that have replied. */
     int count(ToIntFunction<ServerId> weight) {
         return answers.keySet().stream().mapToInt(weight).sum();
     }
@@ -69,7 +69,7 @@ final class PrepareReplies {
     int votes(int change, long leastEpoch, ToIntFunction<ServerId> weight) {
         return answers.entrySet().stream()
                 .filter(it -> it.getValue().promised().knownView().epoch() >= leastEpoch)
-                .filter(it -> it.getValue().opinion(change) instanceof Vote.Agreed)
+                .filter(it -> it.getValue().vote(change) instanceof Vote.Agreed)
                 .map(Map.Entry::getKey)
                 .mapToInt(weight)
                 .sum();
@@ -93,12 +93,12 @@ final class PrepareReplies {
         for (Map.Entry<ServerId, Answer> entry : answers.entrySet()) {
             Answer answer = entry.getValue();
             int votes = weight.applyAsInt(entry.getKey());
-            Vote vote = answer.opinion(change);
+            Vote vote = answer.vote(change);
             // The wait of a "not yet" counts from when the reply came.
             if (vote instanceof Vote.Agreed) {
                 from.addAll(Collections.nCopies(votes, Moment.NEVER));
             } else if (vote instanceof Vote.NotYet notYet) {
-                from.addAll(Collections.nCopies(votes, answer.came().plus(notYet.in())));
+                from.addAll(Collections.nCopies(votes, answer.receivedAt().plus(notYet.in())));
             }
         }
         from.sort(Moment::compareTo);

@@ -6,57 +6,57 @@ import java.time.Duration;
 
 /** Check of one member: a ping, repeated directly and through relays until the member answers. */
 final class Probe {
-    private boolean out;
+    private boolean pending;
     private Moment startedAt = Moment.NEVER;
     private Moment newsAt = Moment.NEVER;
-    private Moment againAt = Moment.FOREVER;
+    private Moment retryAt = Moment.FOREVER;
     private Duration pause = Duration.ZERO;
 
     /**
      * Notes a ping, which is repeated after the time-out unless an answer comes. An earlier repeat stays due. Otherwise
-     * frequent pings would put the repeat off for ever.
+     * frequent pings would postpone the repeat for ever.
      */
     void started(Moment now, Duration timeout) {
-        if (!out) {
+        if (!pending) {
             startedAt = now;
         }
-        out = true;
+        pending = true;
         pause = timeout;
-        againAt = Moment.earlier(againAt, now.plus(timeout));
+        retryAt = Moment.earlier(retryAt, now.plus(timeout));
     }
 
     /**
      * Notes that the last ping carries news. Only the answer to it, or to a later one, ends the probe. An answer to an
      * earlier ping does not prove that the news arrived.
      */
-    void bringsNews(Moment now) {
+    void carriesUpdate(Moment now) {
         newsAt = now;
     }
 
     /** Notes a repeat. The pauses double up to {@code longest}, and end at {@code latest}. */
     void repeated(Moment now, Duration longest, Moment latest) {
         pause = Comparators.min(pause.multipliedBy(2), longest);
-        againAt = Moment.earlier(now.plus(pause), latest);
+        retryAt = Moment.earlier(now.plus(pause), latest);
     }
 
     /** Notes a round trip that began at that moment. */
     void answered(Moment sentAt) {
-        if (out && !sentAt.isBefore(Moment.later(startedAt, newsAt))) {
+        if (pending && !sentAt.isBefore(Moment.later(startedAt, newsAt))) {
             ended();
         }
     }
 
     /**
-     * Puts the next repeat off, because an earlier ping was just answered. The link works, and the member may only be
+     * Postpones the next repeat, because an earlier ping was just answered. The link works, and the member may only be
      * slow. TCP restarts its timer in the same way (RFC 6298, §5.3).
      */
-    void putOff(Moment until) {
-        againAt = Moment.later(againAt, until);
+    void postponeRetry(Moment until) {
+        retryAt = Moment.later(retryAt, until);
     }
 
     void ended() {
-        out = false;
-        againAt = Moment.FOREVER;
+        pending = false;
+        retryAt = Moment.FOREVER;
     }
 
     /** Moment of the first ping that was not answered yet. */
@@ -65,12 +65,12 @@ final class Probe {
     }
 
     /** Returns whether an answer is missing. */
-    boolean isOut() {
-        return out;
+    boolean isPending() {
+        return pending;
     }
 
     /** Moment of the next repeat; {@link Moment#FOREVER} when no answer is missing. */
-    Moment againAt() {
-        return againAt;
+    Moment retryAt() {
+        return retryAt;
     }
 }

@@ -29,30 +29,30 @@ final class Prober {
     /** Most pings through relays in one period. Each of them makes four messages. */
     private static final int MAX_RELAYED = 12;
 
-    /** Most servers that ping in step. More would send bursts. */
+    /** Largest cluster whose servers ping at the same moment. In a larger one, that would cause bursts. */
     private static final int MAX_ALIGNED_SERVERS = 5;
 
-    /** Periods after which this server falls into step again. */
-    private static final int STEP_PERIODS = 20;
+    /** Periods after which this server aligns its period again. */
+    private static final int ALIGNMENT_PERIODS = 20;
 
-    /** A period that began so lately is in step. */
+    /** A period that began within this time counts as aligned. */
     private static final Duration ALIGNMENT_TOLERANCE = Duration.ofMillis(2);
 
     private final LocalServer self;
     private final MessageBuilder messageBuilder;
 
-    /** Members whose answer may be missing. Each event looks at these, and not at all members. */
+    /** Members whose answer may be missing. Each event checks only these, and not all members. */
     private final TreeMap<ServerId, Member> probed = new TreeMap<>();
 
     private Moment nextPeriodAt;
     private int relayed;
-    private long periodsSinceStep;
+    private long periodsSinceAlignment;
 
-    // Worked out once for each view.
+    // These two fields are computed once for each view.
     private final List<Watched> watched = new ArrayList<>();
     private View watchedIn = View.NONE;
 
-    /** Place of the last one that was pinged, among the members that are pinged in turn. */
+    /** Index of the member that was pinged last, among those that are pinged in turn. */
     private int turn;
 
     /** Servers whose releases this one waits for. */
@@ -67,16 +67,16 @@ final class Prober {
     }
 
     /**
-     * Lets a ping of the first voter begin the next period, now and then. An idle server then wakes once in a period,
-     * and waking costs more than the work. No period gets longer by this.
+     * Aligns the next period with a ping of the first voter, every {@link #ALIGNMENT_PERIODS} periods. An idle server
+     * then wakes only once in a period, which saves CPU time. Alignment never makes a period longer.
      */
-    void fallIntoStep(Moment now, ServerId pinging) {
+    void alignPeriod(Moment now, ServerId pinging) {
         View known = self.knownView();
-        if (periodsSinceStep >= STEP_PERIODS
+        if (periodsSinceAlignment >= ALIGNMENT_PERIODS
                 && known.isFormed()
                 && known.serverStates().size() <= MAX_ALIGNED_SERVERS
                 && known.serverStates().ofVoters().keySet().iterator().next().equals(pinging)) {
-            periodsSinceStep = 0;
+            periodsSinceAlignment = 0;
             Duration elapsed = self.timing().gossipInterval().minus(nextPeriodAt.since(now));
             if (elapsed.compareTo(ALIGNMENT_TOLERANCE) > 0) {
                 nextPeriodAt = Moment.earlier(nextPeriodAt, now);
@@ -91,7 +91,7 @@ final class Prober {
     /** Begins a period: pings all voters, and the other members whose turn it is. A voter pings all members. */
     void begin(Moment now, Effects effects) {
         relayed = 0;
-        periodsSinceStep++;
+        periodsSinceAlignment++;
         Duration period = self.timing().gossipInterval();
         nextPeriodAt = nextPeriodAt.plus(period);
         if (!nextPeriodAt.isAfter(now)) {
@@ -112,7 +112,7 @@ final class Prober {
         }
     }
 
-    /** Pings a member now, and a member that is up again until it answers. */
+    /** Pings a member now. If the member is up, the ping is repeated until it answers. */
     void ping(Moment now, Member member, Effects effects) {
         effects.send(member.id(), new Message.Ping());
         Duration timeout = member.roundTripTime().probeTimeout(self.pingTimeout());
@@ -128,7 +128,7 @@ final class Prober {
     /** Notes the answer to a ping that was sent at that moment. */
     void acknowledged(Moment now, Member member, Moment sentAt) {
         member.roundTripTime().measured(now.since(sentAt));
-        member.probe().putOff(now.plus(member.roundTripTime().probeTimeout(self.pingTimeout())));
+        member.probe().postponeRetry(now.plus(member.roundTripTime().probeTimeout(self.pingTimeout())));
     }
 
     /** Pings a member after the pause, unless it answers before. */
@@ -153,7 +153,7 @@ final class Prober {
     }
 
     /** Pings all voters, and all other members that are up. */
-    void tellAll(Moment now, Effects effects) {
+    void announceToAll(Moment now, Effects effects) {
         announce(now, this::isVoterOrUp, effects);
     }
 
@@ -161,7 +161,7 @@ final class Prober {
      * Pings the members that may wait for this server: those that lack data, and those that it has not heard since they
      * came up. Behind a cut link, such a member gets no answer before it has heard this server.
      */
-    void tellWaiting(Moment now, Effects effects) {
+    void announceToWaiting(Moment now, Effects effects) {
         announce(now, this::mayWait, effects);
     }
 
@@ -177,12 +177,12 @@ final class Prober {
         for (Member member : self.members().all()) {
             if (whom.test(member.id())) {
                 ping(now, member, effects);
-                member.probe().bringsNews(now);
+                member.probe().carriesUpdate(now);
             }
         }
     }
 
-    /** Makes the last will for the same servers, with that incarnation. */
+    /** Makes the last will for all voters and all members that are up. */
     ImmutableSortedMap<ServerId, Message> lastWill(Moment now, long nextIncarnation) {
         ImmutableSortedMap.Builder<ServerId, Message> messages = ImmutableSortedMap.naturalOrder();
         for (Member member : self.members().all()) {
@@ -205,7 +205,7 @@ final class Prober {
     void repeat(Moment now, Effects effects) {
         for (Member member : probed.values()) {
             Probe probe = member.probe();
-            if (now.isBefore(probe.againAt())) {
+            if (now.isBefore(probe.retryAt())) {
                 continue;
             }
             if (!isAwaited(member.id())) {
@@ -225,7 +225,10 @@ final class Prober {
         }
     }
 
-    /** Before a cluster is formed, only its voters wait for each other. They are busy enough. */
+    /**
+     * Returns whether pings to the member are repeated. Before a cluster is formed, only voters repeat pings to each
+     * other, which limits their load.
+     */
     private boolean isAwaited(ServerId id) {
         View known = self.knownView();
         return known.isFormed() ? known.isUp(id) : self.isVoter() && isVoter(id);
@@ -234,11 +237,11 @@ final class Prober {
     private void pingThroughRelays(Moment now, Member target, Effects effects) {
         int left = RELAYS;
         // Members that never answer must not use up the pings of one that answers through relays.
-        int most = MAX_RELAYED + (target.isDetour(now, Duration.ZERO) ? RELAYS : 0);
+        int maxRelayed = MAX_RELAYED + (target.isDetour(now, Duration.ZERO) ? RELAYS : 0);
         List<Member> relays = new ArrayList<>(self.members().all());
         Collections.rotate(relays, self.random().nextInt(relays.size()));
         for (Member relay : relays) {
-            if (left == 0 || relayed >= most) {
+            if (left == 0 || relayed >= maxRelayed) {
                 return;
             }
             if (relay != target && self.isReached(now, relay.id())) {
@@ -251,8 +254,8 @@ final class Prober {
     }
 
     /**
-     * Suspects each member without a round trip for L, which gives it the time to answer. Members that are not pinged
-     * in every period are left to the voters.
+     * Suspects each member that has had no round trip for L. Members that are not pinged in every period are left to
+     * the voters.
      */
     void suspect(Moment now, Effects effects) {
         for (Watched each : watched()) {
@@ -262,7 +265,7 @@ final class Prober {
             if (silent && !member.isSuspected()) {
                 effects.note(new Notice.Suspected(member.id(), silence));
             } else if (!silent && member.isSuspected()) {
-                effects.note(new Notice.Told(
+                effects.note(new Notice.Generic(
                                 Notice.Code.SERVER_ANSWERS,
                                 member.id()
                                         + (self.isReached(now, member.id())
@@ -277,9 +280,9 @@ final class Prober {
     /** Moment at which a period begins, a ping must be repeated, or a member has been silent for too long. */
     Moment wakeAt() {
         Moment wake = nextPeriodAt;
-        probed.values().removeIf(member -> !member.probe().isOut());
+        probed.values().removeIf(member -> !member.probe().isPending());
         for (Member member : probed.values()) {
-            wake = Moment.earlier(wake, member.probe().againAt());
+            wake = Moment.earlier(wake, member.probe().retryAt());
         }
         Moment since = Moment.FOREVER;
         for (Watched each : watched()) {

@@ -72,13 +72,14 @@ final class ProposalBackoff {
     }
 
     private Pause next(Moment now, Pause before, Duration longest) {
-        long doubled = 1L << Math.min(before.failures(), 20); // By then it is above all bounds.
+        long doubled = 1L << Math.min(before.failures(), 20); // This many doublings exceed every bound.
         Duration pause = Comparators.min(step().dividedBy(2).multipliedBy(doubled), longest);
         return new Pause(before.failures() + 1, now.plus(jitter()).plus(pause));
     }
 
     /**
-     * Forgets changes that are not due any more, after their pause. When such a change is due again, it begins anew.
+     * Forgets changes that are not due any more, after their pause. When such a change is due again, its backoff starts
+     * from zero.
      */
     void keep(Moment now, List<Change> due) {
         pauses.entrySet()

@@ -8,8 +8,8 @@ import java.util.TreeMap;
 
 /**
  * Incarnations that a proposed view shows as down, while no known view shows them ended (R8). A voter grants no lease
- * to them. An entry goes when a chosen view settles the matter: the incarnation ended, or a view of that epoch or later
- * left it alone.
+ * to them. An entry is removed when a chosen view decides the case: the incarnation ended, or a view of that epoch or
+ * later left it alone.
  */
 final class ProposedDowns {
     private record ProposedDown(Incarnation incarnation, long proposedEpoch, long knownEpoch) {}

@@ -42,7 +42,10 @@ final class Proposer {
     /** Highest ballot that this voter has seen. */
     private Ballot rival = Ballot.ZERO;
 
-    /** Start of its round; {@link Moment#NEVER} if the round is this voter's own, or a view has ended it. */
+    /**
+     * Start of the round with that ballot; {@link Moment#NEVER} if the round is this voter's own, or a view has ended
+     * it.
+     */
     private Moment rivalSince = Moment.NEVER;
 
     private Round round = new Round(0, 0, Ballot.ZERO);
@@ -61,7 +64,7 @@ final class Proposer {
     private final Set<ServerId> accepts = new TreeSet<>();
     private Moment startedAt = Moment.NEVER;
     private Moment askedAt = Moment.NEVER;
-    private Moment againAt = Moment.NEVER;
+    private Moment retryAt = Moment.NEVER;
 
     /** Time when this voter may agree to another change. */
     private Moment nextLocalAgreementAt = Moment.FOREVER;
@@ -106,19 +109,19 @@ final class Proposer {
     void advance(Moment now, Effects effects) {
         detectRival(now, self.stateTracker().current().promised());
         if (phase == Phase.IDLE) {
-            consider(now, effects);
+            beginIfDue(now, effects);
         } else if (isTimedOut(now)) {
             failed(now, phase == Phase.PREPARING && isPromised());
         } else {
             if (phase == Phase.PREPARING) {
-                renew(now, effects);
+                refreshChanges(now, effects);
                 decide(now, effects);
             } else if (isAccepted()) {
                 // W3: a voter has won the casting vote after its accept. Its next answer chooses the view.
                 accepts.clear();
-                againAt = now;
+                retryAt = now;
             }
-            ask(now, effects);
+            sendRequests(now, effects);
         }
     }
 
@@ -126,23 +129,26 @@ final class Proposer {
      * Begins a new round when another change became due, and asks again when this voter now agrees to a change of this
      * round. So no change waits for one that cannot be agreed to yet.
      */
-    private void renew(Moment now, Effects effects) {
+    private void refreshChanges(Moment now, Effects effects) {
         nextLocalAgreementAt = Moment.FOREVER;
         if (!isPromised()) {
             return;
         }
-        ImmutableList<Change> agreed = agreedHere(now);
+        ImmutableList<Change> agreed = locallyAgreedChanges(now);
         if (!changes.containsAll(agreed)) {
             begin(now, agreed, effects);
         } else if (!agreedLocally.containsAll(agreed)) {
             agreedLocally = agreed;
-            againAt = now;
-            ask(now, effects);
+            retryAt = now;
+            sendRequests(now, effects);
         }
     }
 
-    /** Returns the due changes that do not pause and have this voter's vote. Notes when there may be more. */
-    private ImmutableList<Change> agreedHere(Moment now) {
+    /**
+     * Returns the due changes that have this voter's vote, and are not in a backoff. Also notes when this voter may
+     * agree to more.
+     */
+    private ImmutableList<Change> locallyAgreedChanges(Moment now) {
         ImmutableList<Change> due = dueChanges.due(now);
         proposalBackoff.keep(now, due);
         nextLocalAgreementAt = Moment.FOREVER;
@@ -158,8 +164,8 @@ final class Proposer {
         return agreed.build();
     }
 
-    private void consider(Moment now, Effects effects) {
-        ImmutableList<Change> agreed = agreedHere(now);
+    private void beginIfDue(Moment now, Effects effects) {
+        ImmutableList<Change> agreed = locallyAgreedChanges(now);
         wakeAt = Moment.earlier(proposalBackoff.wakeAt(now), nextLocalAgreementAt);
         boolean repair = dueChanges.isRepairDue(now) && self.isVoter() && !now.isBefore(proposalBackoff.untilRepair());
         if (agreed.isEmpty() && !repair) {
@@ -237,8 +243,8 @@ final class Proposer {
         // This voter's promise is durable before any other server hears of the ballot. So no
         // restart can use the same ballot for another view.
         self.stateTracker().promised(round.ballot());
-        againAt = now;
-        ask(now, effects);
+        retryAt = now;
+        sendRequests(now, effects);
     }
 
     /** Takes the reply of a voter to step 1. */
@@ -274,7 +280,7 @@ final class Proposer {
         // R3: another answer may show that the base was not chosen, or bring the missing vote.
         boolean waits = (unchosen || agreed.size() < changes.size()) && !allAnswered(now);
         if (waits && now.isBefore(startedAt.plus(self.roundTripBound()))) {
-            wakeAt = Moment.earlier(againAt, startedAt.plus(self.roundTripBound()));
+            wakeAt = Moment.earlier(retryAt, startedAt.plus(self.roundTripBound()));
             return;
         }
         if (unchosen) {
@@ -306,7 +312,8 @@ final class Proposer {
 
     /**
      * Returns the changes that a quorum agrees to. I13: a server does not come up without its conditions and
-     * exclusions, which may have changed during the vote. That wait ends after L, because its request takes no detour.
+     * exclusions, which may have changed during the vote. That wait ends after L, because requests are not relayed, and
+     * may never arrive.
      */
     private List<Change> agreedByQuorum(Moment now) {
         List<Change> agreed =
@@ -349,15 +356,16 @@ final class Proposer {
     }
 
     /**
-     * W5: a renewal needs both voters. The winner would give its vote up for nothing otherwise, unless it stops (W9).
+     * W5: a renewal needs both voters. Otherwise the winner could give up the casting vote while its peer is away. A
+     * winner that stops does that on purpose (W9).
      */
     private ToIntFunction<ServerId> weightIn(Change change) {
         return change instanceof Change.Renew && !dueChanges.isHandingOff() ? voter -> 1 : this::weight;
     }
 
     private int votes(Change change) {
-        // R21: a voter that knows an older view voted on a candidate for that one. I14: nor has it shown that it
-        // has the configuration with which it may win the next generation.
+        // R21: a voter that knows an older view voted on a candidate for that one. I14: such a voter may also lack the
+        // configuration that it needs as winner of the next generation.
         long leastEpoch = change instanceof Change.Configure || change instanceof Change.Renew
                 ? self.knownView().epoch()
                 : 0;
@@ -379,12 +387,12 @@ final class Proposer {
             return;
         }
         if (quorumAt.isPresent() && quorumAt.get().isAfter(askedAt)) {
-            // A voter that has replied has nothing new to say before that. The others are asked as
+            // A voter that has replied would give the same answer before that moment. The others are asked as
             // usual.
             Moment due = Moment.later(quorumAt.get(), askedAt.plus(MIN_RETRY_DELAY));
-            againAt = allAnswered(now) ? due : Moment.earlier(againAt, due);
+            retryAt = allAnswered(now) ? due : Moment.earlier(retryAt, due);
         }
-        wakeAt = againAt;
+        wakeAt = retryAt;
     }
 
     /** Shortest pause before a question is repeated, whatever the reply said. */
@@ -394,8 +402,8 @@ final class Proposer {
         phase = Phase.ACCEPTING;
         proposed = view;
         startedAt = now;
-        againAt = now;
-        ask(now, effects);
+        retryAt = now;
+        sendRequests(now, effects);
     }
 
     /**
@@ -438,8 +446,8 @@ final class Proposer {
     }
 
     /** Asks all voters whose answer is missing, and asks again after two round trips. */
-    private void ask(Moment now, Effects effects) {
-        if (phase == Phase.IDLE || now.isBefore(againAt)) {
+    private void sendRequests(Moment now, Effects effects) {
+        if (phase == Phase.IDLE || now.isBefore(retryAt)) {
             return;
         }
         for (ServerId voter : voters) {
@@ -450,8 +458,8 @@ final class Proposer {
             }
         }
         askedAt = now;
-        againAt = now.plus(self.roundTripBound().multipliedBy(2));
-        wakeAt = againAt;
+        retryAt = now.plus(self.roundTripBound().multipliedBy(2));
+        wakeAt = retryAt;
     }
 
     private boolean isTimedOut(Moment now) {

@@ -196,7 +196,8 @@ final class RecoveryProtocol {
                 + " to go on without "
                 + names(order.lost());
         outcome = new RecoveryOutcome(RecoveryOutcome.State.ASKING, detail);
-        effects.note(new Notice.Told(Notice.Code.RECOVERY_ORDERED, "an operator says that voters are lost: " + detail));
+        effects.note(
+                new Notice.Generic(Notice.Code.RECOVERY_ORDERED, "an operator says that voters are lost: " + detail));
         repeat(effects);
         advance(now, effects);
     }
@@ -232,7 +233,7 @@ final class RecoveryProtocol {
                 phase == Phase.ORDERING ? reason + ". Other voters were told already, and may have followed" : reason;
         outcome = new RecoveryOutcome(RecoveryOutcome.State.REFUSED, words);
         phase = Phase.IDLE;
-        effects.note(new Notice.Told(Notice.Code.RECOVERY_REFUSED, "a recovery order is refused: " + words));
+        effects.note(new Notice.Generic(Notice.Code.RECOVERY_REFUSED, "a recovery order is refused: " + words));
     }
 
     private void advance(Moment now, Effects effects) {
@@ -306,8 +307,8 @@ final class RecoveryProtocol {
     }
 
     /**
-     * Returns whether a message may have been kept back. Its order may have been given up since, and its lost voters
-     * may be back (I3). A message is younger than the one that it echoes.
+     * Returns whether a message may have been delayed for long. Its order may have been given up since, and its lost
+     * voters may be back (I3). A message is younger than the one that it echoes.
      */
     private boolean isLate(Moment now, Header header) {
         Moment echoed = self.sequenceNumbers().sentAt(header.echo());

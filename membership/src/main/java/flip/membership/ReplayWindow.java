@@ -7,7 +7,7 @@ import java.util.BitSet;
  * highest.
  */
 final class ReplayWindow {
-    /** Largest distance to the newest message. On a LAN, reordering is over a handful of messages. */
+    /** Largest distance to the newest message. On a LAN, messages are reordered by only a few places. */
     static final int WIDTH = 1024;
 
     private final BitSet seen = new BitSet(WIDTH);

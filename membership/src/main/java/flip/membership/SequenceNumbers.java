@@ -5,7 +5,8 @@ import flip.membership.protocol.ServerId;
 
 /**
  * Sequence numbers of this server's messages, and when and to whom recent ones were sent. The numbers only grow. So an
- * echoed number proves a round trip. If this process sent that number, the message that echoes it is no recorded one.
+ * echoed number proves a round trip. If this process sent that number, the message that echoes it is no replay from an
+ * earlier process.
  */
 final class SequenceNumbers {
     /**

@@ -54,8 +54,7 @@ final class StateTracker {
             PossibleHoldings possibleHoldings,
             RecoveryOrder recovery) {
         long identity = 1 + random.nextLong(Long.MAX_VALUE - 1);
-        // A new identity begins at a random number, so that no echo of another identity counts for
-        // it.
+        // A new identity begins at a random number, so that echoes meant for another identity do not count.
         long first = 1 + random.nextLong(1L << 61);
         return new PersistentState(
                 identity,
@@ -100,7 +99,7 @@ final class StateTracker {
         return durableNumber > 0;
     }
 
-    /** Number of the last write that binds this server to more than the one before. */
+    /** Number of the last write that changed the state. A plain rewrite does not count, so no answer waits for one. */
     long bindingNumber() {
         return bindingNumber;
     }
@@ -180,7 +179,7 @@ final class StateTracker {
     }
 
     /** Returns whether a write is not durable yet. */
-    boolean isBehind() {
+    boolean hasPendingWrites() {
         return !pending.isEmpty();
     }
 

@@ -107,20 +107,20 @@ final class ViewBuilder {
     /** Makes a change, if it fits the view with the changes so far. */
     void make(Change change, KnownConfigs knownConfigs) {
         // R12: a view that begins a generation has no other change.
-        if (generation == base.generation() && isMade(change, knownConfigs)) {
+        if (generation == base.generation() && apply(change, knownConfigs)) {
             made.add(change);
         }
     }
 
-    private boolean isMade(Change change, KnownConfigs knownConfigs) {
+    private boolean apply(Change change, KnownConfigs knownConfigs) {
         if (change instanceof Change.Down down) {
             return isUpAs(down.server(), down.incarnation())
-                    && stand(down.server(), ServerState.State.DOWN, down.incarnation());
+                    && setState(down.server(), ServerState.State.DOWN, down.incarnation());
         } else if (change instanceof Change.Up up) {
             ServerState serverState = serverStates.get(up.server());
             return serverState != null
                     && serverState.isBefore(up.incarnation())
-                    && stand(up.server(), ServerState.State.UP, up.incarnation());
+                    && setState(up.server(), ServerState.State.UP, up.incarnation());
         } else if (change instanceof Change.Leaving leaving) {
             return markLeaving(leaving);
         } else if (change instanceof Change.Out out) {
@@ -129,7 +129,7 @@ final class ViewBuilder {
             return serverState != null
                     && serverState.state() == ServerState.State.UP
                     && serverState.isBefore(out.incarnation())
-                    && stand(out.server(), ServerState.State.OUT, serverState.incarnation());
+                    && setState(out.server(), ServerState.State.OUT, serverState.incarnation());
         } else if (change instanceof Change.Admit admit) {
             return admit(admit, knownConfigs);
         } else if (change instanceof Change.Configure configure) {
@@ -148,7 +148,7 @@ final class ViewBuilder {
             return setConditions(set.server(), set.conditions());
         } else if (change instanceof Change.Exclude exclude) {
             return isUp(exclude.exclusion().server())
-                    && kept().size() < View.MAX_EXCLUSIONS
+                    && keptExclusions().size() < View.MAX_EXCLUSIONS
                     && exclusions.add(exclude.exclusion());
         }
         return change instanceof Change.Include include && exclusions.remove(include.exclusion());
@@ -176,7 +176,7 @@ final class ViewBuilder {
         return serverState != null && serverState.isUp(incarnation);
     }
 
-    private boolean stand(ServerId id, ServerState.State state, Incarnation incarnation) {
+    private boolean setState(ServerId id, ServerState.State state, Incarnation incarnation) {
         serverStates.computeIfPresent(id, (same, was) -> new ServerState(incarnation, state, was.voter()));
         return true;
     }
@@ -251,7 +251,7 @@ final class ViewBuilder {
      * Exclusions of servers that are up. A server that is not up is given nothing anyway. If it never came back, nobody
      * would end its exclusions.
      */
-    private ImmutableSortedSet<Exclusion> kept() {
+    private ImmutableSortedSet<Exclusion> keptExclusions() {
         return ImmutableSortedSet.copyOf(Sets.filter(exclusions, it -> isUp(it.server())));
     }
 
@@ -281,7 +281,7 @@ final class ViewBuilder {
                 longestBinding,
                 quorum,
                 new ServerStates(serverStates),
-                kept(),
+                keptExclusions(),
                 keptConditions(),
                 recoveryHistory,
                 witness,

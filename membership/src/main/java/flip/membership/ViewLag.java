@@ -12,7 +12,7 @@ import java.util.Optional;
  * data that the view gives to it.
  */
 final class ViewLag {
-    /** Time for which a stalled disk has no consequence. L + g counts where that is more. */
+    /** Time for which a server may lag without consequence. The limit is L + g if that is longer. */
     private static final Duration LAG_TIMEOUT = Duration.ofSeconds(10);
 
     private final LocalServer self;
@@ -35,7 +35,7 @@ final class ViewLag {
         if (hasConfiguration && isDurable(reached)) {
             since = Optional.empty();
         } else if (since.isEmpty() || (hasConfiguration && !reached.equals(durable))) {
-            // A new view is no progress without its configuration. A stranger can cause views.
+            // A new view is no progress without its configuration. An attacker can cause new views.
             since = Optional.of(now);
         }
         durable = reached;
@@ -44,11 +44,11 @@ final class ViewLag {
         isTooOld = since.filter(from -> now.since(from).compareTo(timeout) > 0).isPresent()
                 && self.isQuorumActing(now, known, known.epoch());
         if (isTooOld && !before) {
-            effects.note(new Notice.Told(Notice.Code.VIEW_LAGGING, reason()));
+            effects.note(new Notice.Generic(Notice.Code.VIEW_LAGGING, reason()));
         }
     }
 
-    /** R20: returns whether this server must speak like one that holds nothing and only votes. */
+    /** R20: returns whether this server must send the header of one that holds nothing and only votes. */
     boolean isTooOld() {
         return isTooOld;
     }

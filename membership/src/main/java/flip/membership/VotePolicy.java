@@ -42,7 +42,7 @@ final class VotePolicy {
         this.joinStatus = joinStatus;
         this.castingVote = castingVote;
         this.startedAt = startedAt;
-        // This server entered its generation before this start, so the start counts.
+        // The present generation began before this process, so the wait after the start covers it.
         this.generationAt = Moment.NEVER;
     }
 
@@ -104,8 +104,9 @@ final class VotePolicy {
     }
 
     /**
-     * Returns whether this voter of a pair is still in its start sweep. A {@code down} that fails there holds all data
-     * up until the server is voted down. Nobody wins while the two hear each other, so that needs its own vote.
+     * Returns whether this voter of a pair is still in its start sweep. A {@code down} that fails there blocks all data
+     * until the server is voted down. Nobody gets the casting vote while the two hear each other, so the server must
+     * vote against itself.
      */
     private boolean mayVoteItselfDown() {
         return self.knownView().hasWitness() && local.incarnation().number() == 0;
@@ -223,10 +224,13 @@ final class VotePolicy {
     private boolean isQuorumLeft(Moment now, ClusterConfig next) {
         View known = self.knownView();
         ImmutableSortedSet<ServerId> staying = known.votersUnder(next);
-        return staying.stream().filter(voter -> isAbreast(now, voter)).count() >= next.quorumOf(staying.size());
+        return staying.stream()
+                        .filter(voter -> isReachedAndUpToDate(now, voter))
+                        .count()
+                >= next.quorumOf(staying.size());
     }
 
-    private boolean isAbreast(Moment now, ServerId voter) {
+    private boolean isReachedAndUpToDate(Moment now, ServerId voter) {
         ServerState state = self.knownView().stateOf(voter).orElseThrow();
         return voter.equals(self.id())
                 || (self.isReached(now, voter, state.identity())

@@ -13,7 +13,7 @@ import java.util.Optional;
 
 /** Asks the witness one question at a time. Each purpose has a client, so that none waits for another. */
 final class WitnessClient {
-    /** The clients of a process. They number their requests in turn. */
+    /** Purpose of a client. The request ids of two purposes never collide. */
     enum Purpose {
         CLAIM,
         TEST,
@@ -76,13 +76,13 @@ final class WitnessClient {
         send(now, request, effects);
     }
 
-    /** Reads a name of the present generation. Only beside a store. */
+    /** Reads a name of the present generation. The witness must be a store. */
     void get(Moment now, String suffix, Effects effects) {
         String name = name(self.knownView().generation(), suffix);
         send(now, new WitnessRequest.Get(nextId(), WitnessRequest.Claim.TIMEOUT, program(), name), effects);
     }
 
-    /** Stores a handoff record under a name of that generation. Only beside a store. */
+    /** Stores a handoff record under a name of that generation. The witness must be a store. */
     void put(Moment now, long generation, String suffix, Handoff handoff, Effects effects) {
         String name = name(generation, suffix);
         send(now, new WitnessRequest.Put(nextId(), WitnessRequest.Claim.TIMEOUT, program(), name, handoff), effects);
@@ -111,21 +111,21 @@ final class WitnessClient {
     }
 
     /** Ends the open request if this is its answer. Returns whether it is. */
-    boolean takes(WitnessAnswer answer) {
+    boolean complete(WitnessAnswer answer) {
         boolean expected = isWaiting() && answer.id() == id;
         if (expected) {
-            forget();
+            cancel();
         }
         return expected;
     }
 
-    /** Stands in for an answer that is overdue. */
+    /** Returns a failure in place of an answer that is overdue. */
     Optional<WitnessAnswer> expired(Moment now) {
         return now.isBefore(expiresAt) ? Optional.empty() : Optional.of(new WitnessAnswer.Unknown(id, "no answer"));
     }
 
     /** Ignores the answer to the open request. */
-    void forget() {
+    void cancel() {
         expiresAt = Moment.FOREVER;
     }
 

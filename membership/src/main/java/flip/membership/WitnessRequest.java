@@ -27,7 +27,10 @@ public sealed interface WitnessRequest {
          */
         public static final Duration TIMEOUT = Duration.ofSeconds(15);
 
-        /** The {@code ping_timeout} for claims that take so long. They then need a third of it, and may take half. */
+        /**
+         * The {@code ping_timeout} for claims that take so long. Such a claim then takes a third of it, and has time
+         * until half of it.
+         */
         public static Duration pingTimeoutFor(Duration took) {
             return Duration.ofMillis((3 * took.toMillis() + 99) / 100 * 100);
         }

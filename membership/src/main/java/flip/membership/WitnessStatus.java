@@ -11,7 +11,7 @@ import java.util.Optional;
  *
  * @param reason why this server's last request failed; empty unless the state is {@link State#UNREACHED}
  * @param notReadyOn other voters that say that their own test has not passed
- * @param winner voter that decides alone; the store may name one that is off
+ * @param winner voter that has the casting vote; the store may name one that is off
  * @param yielded voters that cannot win in this generation
  * @param isAddressInUse whether this server stays passive, because another host has answered its last probe
  * @param slowAnswer time that the store needs, if that would cost the owner its lease; otherwise zero
@@ -38,7 +38,7 @@ public record WitnessStatus(
         SPLIT
     }
 
-    /** Returns whether either voter could go on without the other one. */
+    /** Returns whether either voter could get the casting vote. */
     public boolean isReady() {
         return state == State.READY && notReadyOn.isEmpty() && winner.isEmpty() && yielded.isEmpty();
     }

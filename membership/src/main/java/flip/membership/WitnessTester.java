@@ -63,9 +63,9 @@ final class WitnessTester {
         client = new WitnessClient(self, WitnessClient.Purpose.TEST);
     }
 
-    /** Begins anew, with the test name of another generation. */
+    /** Restarts the test, with the test name of the new generation. */
     void generationEntered() {
-        client.forget();
+        client.cancel();
         answeredAt = Moment.NEVER;
         hasWinnerChanged = false;
         readHere = Optional.empty();
@@ -75,7 +75,7 @@ final class WitnessTester {
     /**
      * Does what is due, once in a probe period.
      *
-     * @param mayAsk false while the store has more urgent requests. Their results stand in for a test
+     * @param mayAsk false while the store has more urgent requests. Their results then count as a test
      */
     void tick(Moment now, boolean mayAsk, Effects effects) {
         if (self.peer().isEmpty()) {
@@ -88,17 +88,17 @@ final class WitnessTester {
             // A gateway is asked as for a claim, so that a dead interface shows before a failure.
             client.ask(now, SUFFIX, claimant(), true, effects);
         }
-        if (state() != State.READY || self.peerSays(Header.Flag.WITNESS_NOT_READY)) {
-            tellPeer(effects);
+        if (state() != State.READY || self.peerHasFlag(Header.Flag.WITNESS_NOT_READY)) {
+            sendResultToPeer(effects);
         }
     }
 
     private Moment testAt() {
         boolean hasPassed = failures == 0 && (state() == State.READY || readByPeer.isEmpty());
-        boolean isSlowInDoubt = slowTests > 0 && slowTests < MAX_SLOW_TESTS;
+        boolean isSlownessUnconfirmed = slowTests > 0 && slowTests < MAX_SLOW_TESTS;
         // Such a test costs two logins, and only an operator can mend the program.
         boolean cannotRead = isReading && failedReads > MAX_FAILURES;
-        Duration pause = (hasPassed && !isSlowInDoubt) || cannotRead ? PERIOD : StoreBackoff.MAX_DELAY;
+        Duration pause = (hasPassed && !isSlownessUnconfirmed) || cannotRead ? PERIOD : StoreBackoff.MAX_DELAY;
         return Moment.later(answeredAt.plus(pause), backoff.notBefore());
     }
 
@@ -117,7 +117,7 @@ final class WitnessTester {
     }
 
     void answered(Moment now, WitnessAnswer answer, Effects effects) {
-        if (!client.takes(answer)) {
+        if (!client.complete(answer)) {
             return;
         }
         answeredAt = now;
@@ -143,7 +143,7 @@ final class WitnessTester {
         hasWinnerChanged |= readHere.isPresent() && !readHere.equals(winner);
         readHere = winner;
         compare();
-        tellPeer(effects);
+        sendResultToPeer(effects);
         if (isReadUntested()) {
             isReading = true;
             client.get(now, SUFFIX, effects);
@@ -176,7 +176,9 @@ final class WitnessTester {
                 .filter(it -> answer instanceof WitnessAnswer.Probed probe && probe.gatewayAnswers());
     }
 
-    /** Notes that a request has failed which was no test. That tells more than the last test. */
+    /**
+     * Notes that a request has failed which was no test. Such a failure counts at once, whatever the last test found.
+     */
     void requestFailed(Moment now, String why, Effects effects) {
         failures = MAX_FAILURES;
         reason = why;
@@ -209,7 +211,7 @@ final class WitnessTester {
         }
     }
 
-    private void tellPeer(Effects effects) {
+    private void sendResultToPeer(Effects effects) {
         if (self.witness() instanceof Witness.Store && readHere.isPresent()) {
             effects.send(
                     self.peer().orElseThrow(),
@@ -224,12 +226,12 @@ final class WitnessTester {
         }
         reported = state;
         if (state == State.READY) {
-            effects.note(new Notice.Told(Notice.Code.WITNESS_READY, "the witness has passed its test again"));
+            effects.note(new Notice.Generic(Notice.Code.WITNESS_READY, "the witness has passed its test again"));
         } else {
             String why = state == State.SPLIT
-                    ? "the witness names another winner to each server, so it is not used"
+                    ? "the witness gives the casting vote to both servers, so it is not used"
                     : "the witness is not reached: " + reason;
-            effects.note(new Notice.Told(Notice.Code.WITNESS_FAILED, why));
+            effects.note(new Notice.Generic(Notice.Code.WITNESS_FAILED, why));
         }
     }
 

@@ -48,7 +48,7 @@ final class WriteLatency {
         return Comparators.min(Comparators.max(last, oldestPending(now)), HUNG);
     }
 
-    /** Returns whether the last two writes were slow. A single one may be chance. */
+    /** Returns whether the last two writes were slow. One slow write alone may be an outlier. */
     boolean isSlow() {
         return Comparators.min(last, previous).compareTo(SLOW) >= 0;
     }

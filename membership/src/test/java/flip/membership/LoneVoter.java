@@ -228,7 +228,7 @@ final class LoneVoter {
             if (effect instanceof Effect.Persist persist) {
                 queue.addAll(membership.persisted(now, persist.number()));
             } else if (effect instanceof Effect.Send say && say.to().equals(SELF)) {
-                queue.addAll(membership.heardSelf(now, say.body()));
+                queue.addAll(membership.receivedFromSelf(now, say.body()));
             }
         }
         return performed;

@@ -392,7 +392,7 @@ final class MembershipCluster {
 
     private void say(String name, Membership membership, Effect.Send say) {
         if (say.to().equals(id(name))) {
-            later(Duration.ZERO, () -> perform(name, membership.heardSelf(now, say.body())));
+            later(Duration.ZERO, () -> perform(name, membership.receivedFromSelf(now, say.body())));
         } else {
             send(name, say.to(), membership.addHeader(now, say.to(), say.body()));
         }

@@ -523,7 +523,7 @@ final class WitnessTest {
 
         stop("a");
 
-        assertThat(cluster.noticesWith("a: a decides alone")).isEmpty();
+        assertThat(cluster.noticesWith("a: a has the casting vote")).isEmpty();
         assertThat(witness("b").winner()).contains(new ServerId("b"));
         assertKeepsItsLease("b");
     }

@@ -65,12 +65,12 @@ public final class Node {
     private static final Duration DRIVER_START_TIMEOUT = Duration.ofSeconds(5);
 
     private final ServerId self;
-    private final ClusterSpecCache catalogCache;
+    private final ClusterSpecCache specCache;
     private final Membership membership;
     private final Reconciler reconciler;
     private final HoldingsRecorder holdingsRecorder;
     private final Outbox outbox = new Outbox();
-    private final NodeStatusBuilder report;
+    private final NodeStatusBuilder statusBuilder;
     private final Queue<Effect> effects = new ArrayDeque<>();
 
     /** Drivers of this server whose process is starting. */
@@ -107,27 +107,27 @@ public final class Node {
             Moment now) {
         this.self = self;
         lastStep = now;
-        catalogCache = new ClusterSpecCache(reader, file);
+        specCache = new ClusterSpecCache(reader, file);
         reconciler = new Reconciler(
                 self,
                 file,
-                StartSweep.of(catalogCache, persistentState),
+                StartSweep.of(specCache, persistentState),
                 persistentState
                         .map(remembered -> remembered.possibleHoldings().foreign())
                         .orElse(true),
                 now);
-        holdingsRecorder = new HoldingsRecorder(self, catalogCache, reconciler.holdings(), reconciler.rollbacks());
+        holdingsRecorder = new HoldingsRecorder(self, specCache, reconciler.holdings(), reconciler.rollbacks());
         membership = new Membership(
                 self,
                 version,
                 file.configuration(),
-                text -> catalogCache.read(text).configuration(),
+                text -> specCache.read(text).configuration(),
                 (former, before, configuration, next) -> PlacementRules.place(
-                        catalogCache.read(former.text()), before, catalogCache.read(configuration.text()), next),
+                        specCache.read(former.text()), before, specCache.read(configuration.text()), next),
                 persistentState,
                 random,
                 now);
-        report = new NodeStatusBuilder(self, file.configuration(), membership, reconciler, now);
+        statusBuilder = new NodeStatusBuilder(self, file.configuration(), membership, reconciler, now);
         startingDrivers.addAll(file.driversOf(self));
         if (!startingDrivers.isEmpty()) {
             membership.awaitReadiness(now.plus(DRIVER_START_TIMEOUT));
@@ -166,7 +166,7 @@ public final class Node {
         if (event instanceof Event.Received received) {
             effects.addAll(membership.received(now, received.message()));
         } else if (event instanceof Event.Ticked && !membership.wakeAt().isAfter(now)) {
-            effects.addAll(membership.tick(now)); // Otherwise the reconciler asked for this tick.
+            effects.addAll(membership.tick(now)); // An earlier tick is for the reconciler.
         } else if (event instanceof Event.Persisted persisted) {
             persisted(now, persisted.number());
         } else if (event instanceof Event.RunEnded end) {
@@ -202,8 +202,9 @@ public final class Node {
             effects.addAll(membership.clockJumped(now));
         } else if (event instanceof Event.ConfigRead file) {
             read(file.text(), world).ifPresent(membership::fileRead);
-        } else if (event instanceof Event.Propose order) {
-            read(order.text(), world).ifPresent(next -> effects.addAll(membership.propose(now, next, order.base())));
+        } else if (event instanceof Event.Propose proposal) {
+            read(proposal.text(), world)
+                    .ifPresent(next -> effects.addAll(membership.propose(now, next, proposal.base())));
         } else if (event instanceof Event.Recover recover) {
             effects.addAll(membership.recover(now, recover.lost(), recover.above()));
         } else if (event instanceof Event.Leave || event instanceof Event.LeaveAtOnce) {
@@ -213,7 +214,10 @@ public final class Node {
         }
     }
 
-    /** Lets a leader resume before this server is mature. The data wait, so the voters hear of that first. */
+    /**
+     * Lets a leader resume before this server is mature. The server must not get data yet, so it first reports that it
+     * is not ready.
+     */
     private void comeUpEarly(Moment now, World world) {
         if (!membership.isMature()) {
             reconciler.awaitMaturity(membership.matureAt());
@@ -253,9 +257,9 @@ public final class Node {
 
     private Optional<ClusterConfig> read(String text, World world) {
         try {
-            return Optional.of(catalogCache.read(text).configuration());
+            return Optional.of(specCache.read(text).configuration());
         } catch (IllegalArgumentException refused) {
-            world.publish(new Notice.Told(
+            world.publish(new Notice.Generic(
                     Notice.Code.CONFIG_REFUSED,
                     "a configuration is refused, nothing changes: " + refused.getMessage()));
             return Optional.empty();
@@ -276,8 +280,8 @@ public final class Node {
     // Effects of the membership.
 
     private void interpret(Moment now, Effect effect, World world) {
-        if (effect instanceof Effect.Send say) {
-            send(now, say, world);
+        if (effect instanceof Effect.Send send) {
+            send(now, send, world);
         } else if (effect instanceof Effect.Persist persist) {
             persist(persist, world);
         } else if (effect instanceof Effect.Install install) {
@@ -302,13 +306,13 @@ public final class Node {
     }
 
     /** Sends a message, or keeps it until the state that it depends on is durable (I1: no vote is ever taken back). */
-    private void send(Moment now, Effect.Send say, World world) {
-        if (!outbox.canSend(say)) {
-            outbox.hold(say, world);
-        } else if (say.to().equals(self)) {
-            effects.addAll(membership.heardSelf(now, say.body()));
+    private void send(Moment now, Effect.Send send, World world) {
+        if (!outbox.canSend(send)) {
+            outbox.hold(send, world);
+        } else if (send.to().equals(self)) {
+            effects.addAll(membership.receivedFromSelf(now, send.body()));
         } else {
-            world.send(say.to(), membership.addHeader(now, say.to(), say.body()));
+            world.send(send.to(), membership.addHeader(now, send.to(), send.body()));
         }
     }
 
@@ -319,7 +323,7 @@ public final class Node {
     }
 
     private void install(Moment now, View view) {
-        report.installs(now, view);
+        statusBuilder.installs(now, view);
         reconciler.installed(view);
         plan(now);
     }
@@ -343,9 +347,10 @@ public final class Node {
             nodeExit = Optional.of(how);
             reconciler.end(membership.incarnation().number());
             if (how instanceof NodeExit.StartAnew anew) {
-                world.publish(new Notice.Told(Notice.Code.CLUSTER_LEFT, "this server starts anew: " + anew.reason()));
+                world.publish(
+                        new Notice.Generic(Notice.Code.CLUSTER_LEFT, "this server starts anew: " + anew.reason()));
             } else if (how instanceof NodeExit.Halted halted) {
-                world.publish(new Notice.Told(Notice.Code.CLUSTER_LEFT, "this server halts: " + halted.reason()));
+                world.publish(new Notice.Generic(Notice.Code.CLUSTER_LEFT, "this server halts: " + halted.reason()));
             }
         }
     }
@@ -381,8 +386,8 @@ public final class Node {
                 world.defend(defend.name().system(), defend.name().datum());
             } else if (action instanceof Action.Notify notify) {
                 world.stateChanged(notify.change());
-            } else if (action instanceof Action.Publish tell) {
-                world.publish(tell.notice());
+            } else if (action instanceof Action.Publish publish) {
+                world.publish(publish.notice());
             }
         }
 
@@ -414,7 +419,7 @@ public final class Node {
     private void start(Moment now, Run run, MembershipSnapshot snapshot, World world) {
         DesiredState desiredState = reconciler.desiredState();
         boolean given = desiredState.plan().view().equals(snapshot.view())
-                && desiredState.isGivenHere(new DatumName(run.system(), run.datum()));
+                && desiredState.isAssignedHere(new DatumName(run.system(), run.datum()));
         if (run.verb() == Verb.ALIVE && !(given && snapshot.mayHold(now, self))) {
             throw new AssertionError("I4: " + run + " is started on " + snapshot);
         }
@@ -431,7 +436,7 @@ public final class Node {
                 () -> membership.members(now));
     }
 
-    // Questions from outside.
+    // Queries.
 
     /** End of this server's lease. */
     public Moment leaseUntil() {
@@ -457,11 +462,11 @@ public final class Node {
                 ttlBounds(membership.knownView()));
     }
 
-    /** The document of that view need not be on the disk yet. */
+    /** Returns the ttl bounds of a view's document, which need not be on the disk yet. */
     private Optional<TtlBounds> ttlBounds(View view) {
         return Optional.of(plan().clusterSpec())
                 .filter(it -> ClusterSpecCache.isOf(view, it))
-                .or(() -> catalogCache.peek(view))
+                .or(() -> specCache.peek(view))
                 .map(it -> {
                     // E1: the lost servers may have agreed to a higher max_ttl, which no survivor knows.
                     boolean isUnknown =
@@ -526,13 +531,13 @@ public final class Node {
 
     /** Returns whether a datum belongs to another server, and flip does not hold it here. */
     public boolean isStranded(DatumName name) {
-        return reconciler.desiredState().isOfAnother(name)
+        return reconciler.desiredState().isOwnedElsewhere(name)
                 && !reconciler.holdings().isHeld(name);
     }
 
     /**
-     * Returns those of the data that are held: each owner says that it has all that the plan of this very view gives
-     * it.
+     * Returns those of the data that are known to be held. Each of their owners reports that it has all its data of
+     * this view.
      */
     public ImmutableSet<DatumName> held(Set<DatumName> names) {
         return reconciler.settlement().held(names, membership.members(lastStep));
@@ -591,7 +596,7 @@ public final class Node {
         return reconciler.holdings().state(name);
     }
 
-    /** What this server knew of the others at the last step. */
+    /** Status of the other servers at the last step. */
     public ImmutableSortedMap<ServerId, MemberStatus> members() {
         return membership.members(lastStep);
     }
@@ -626,7 +631,7 @@ public final class Node {
      * longer with more data, unless they have changed.
      */
     public Supplier<NodeStatus> captureStatus(Moment now) {
-        return report.capture(now, snapshot(now), phase(), outbox.behind());
+        return statusBuilder.capture(now, snapshot(now), phase(), outbox.behind());
     }
 
     /** Count that rises whenever the view, the plan or what is held here may have changed. */

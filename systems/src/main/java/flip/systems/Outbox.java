@@ -26,8 +26,8 @@ final class Outbox {
     }
 
     /** Returns whether the message may be sent now. */
-    boolean canSend(Effect.Send say) {
-        return say.after() <= durable;
+    boolean canSend(Effect.Send send) {
+        return send.after() <= durable;
     }
 
     /**
@@ -35,8 +35,8 @@ final class Outbox {
      *
      * @return whether a message was dropped, for the first time since the disk last made progress
      */
-    boolean hold(Effect.Send say) {
-        waiting.add(say);
+    boolean hold(Effect.Send send) {
+        waiting.add(send);
         if (waiting.size() <= MAX_MESSAGES) {
             return false;
         }
@@ -52,9 +52,9 @@ final class Outbox {
         dropping = false;
         List<Effect.Send> free = new ArrayList<>();
         for (Iterator<Effect.Send> all = waiting.iterator(); all.hasNext(); ) {
-            Effect.Send say = all.next();
-            if (canSend(say)) {
-                free.add(say);
+            Effect.Send send = all.next();
+            if (canSend(send)) {
+                free.add(send);
                 all.remove();
             }
         }
@@ -67,9 +67,9 @@ final class Outbox {
     }
 
     /** Keeps a message, and warns when messages begin to get lost. */
-    void hold(Effect.Send say, World world) {
-        if (hold(say)) {
-            world.publish(new Notice.Told(
+    void hold(Effect.Send send, World world) {
+        if (hold(send)) {
+            world.publish(new Notice.Generic(
                     Notice.Code.DISK_SLOW,
                     "the disk is slower than the cluster: "
                             + behind()

@@ -289,7 +289,7 @@ class NodeTest {
         all.testNode("flip").proposes("nonsense");
 
         assertThat(all.testNode("flip").notices)
-                .contains(new Notice.Told(
+                .contains(new Notice.Generic(
                         Notice.Code.CONFIG_REFUSED,
                         "a configuration is refused, nothing changes: line 1 is no" + " configuration"));
     }

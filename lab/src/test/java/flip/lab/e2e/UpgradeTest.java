@@ -133,7 +133,7 @@ class UpgradeTest {
         Path classes = Files.createDirectory(folder.resolve("later"));
         String wire = "flip.membership.wire.";
         Mutant.of(wire + "HeaderCodec", "message.part(out);", "out.fixed(42); message.part(out);")
-                .and(wire + "HeaderCodec", "| marks(header.problems())", "| marks(header.problems()) | 1 << 20")
+                .and(wire + "HeaderCodec", "| bits(header.flags())", "| bits(header.flags()) | 1 << 20")
                 .and(
                         wire + "MessageCodec",
                         "if (body instanceof Message.Ack ack) {",

@@ -219,7 +219,7 @@ class MutantControlsTest {
                         1),
                 of(
                         "an answer that does not wait for the disk",
-                        Mutant.of("flip.systems.Node", "if (!outbox.canSend(say))", "if (false)"),
+                        Mutant.of("flip.systems.Node", "if (!outbox.canSend(send))", "if (false)"),
                         () -> SMALL,
                         1),
                 of("a vote before the voter's own grant ended", GRANT_IS_FORGOTTEN, () -> SMALL, 2),
@@ -227,7 +227,7 @@ class MutantControlsTest {
                         "connections that outlive a move of their address",
                         Mutant.of(
                                         "flip.systems.reconciler.Releaser",
-                                        "suspended.removeIf(name -> !desiredState.isGivenHere(name));",
+                                        "suspended.removeIf(name -> !desiredState.isAssignedHere(name));",
                                         "")
                                 .and("flip.systems.reconciler.Releaser", "suspended.clear();", "")
                                 .and("flip.systems.reconciler.Releaser", "suspended.remove(holding.name());", ""),

@@ -145,7 +145,7 @@ class SimWitnessTest {
 
             assertThat(owners(pair)).as("%d ms apart", skewMillis).hasSize(1);
             long suspensions = pair.lines().stream()
-                    .filter(it -> it.contains("stops deciding alone"))
+                    .filter(it -> it.contains("suspends its casting vote"))
                     .count();
             if (suspensions > 1) {
                 races++;

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class StormTest {
     /** Core that repeats a ping although the member has just answered an earlier one. */
     private static final Mutant UNMOVED_BY_ANSWERS =
-            Mutant.of("flip.membership.Probe", "againAt = Moment.later(againAt, until);", "");
+            Mutant.of("flip.membership.Probe", "retryAt = Moment.later(retryAt, until);", "");
 
     /** Core that also repeats pings while their answers may be on the way, through relays at once. */
     private static final Mutant SHORT_TIMEOUTS = UNMOVED_BY_ANSWERS

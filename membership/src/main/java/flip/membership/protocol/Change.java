@@ -2,7 +2,7 @@ package flip.membership.protocol;
 
 /** Proposed difference to a view. Voters vote on each change; several may share one round. */
 public sealed interface Change {
-    /** The server is down: this incarnation ended without a word. */
+    /** The server is down: this incarnation has fallen silent. */
     record Down(ServerId server, Incarnation incarnation) implements Change {}
 
     /** The server comes up with this new incarnation. */

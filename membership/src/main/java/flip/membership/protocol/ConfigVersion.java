@@ -10,7 +10,7 @@ public record ConfigVersion(long version, long digest) {
     /** Names no configuration. */
     public static final ConfigVersion NONE = new ConfigVersion(0, 0);
 
-    // Written out, because each message needs them, and those of a record are slow.
+    // The generated equals and hashCode of a record are too slow for a call on each message.
     @Override
     public boolean equals(Object other) {
         return other instanceof ConfigVersion that && version == that.version && digest == that.digest;

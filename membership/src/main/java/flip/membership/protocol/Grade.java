@@ -3,7 +3,7 @@ package flip.membership.protocol;
 import com.google.common.collect.Comparators;
 
 /**
- * How well a server can serve a system. A lower grade is better.
+ * Measure of how well a server can serve a system. A lower grade is better.
  *
  * @param weight 0 if all is well; a sum of penalties up to {@link #MAX_PENALTY}; or that of one of the two constants
  *     above it
@@ -15,7 +15,7 @@ public record Grade(int weight) implements Comparable<Grade> {
     /** All checks pass. */
     public static final Grade OK = new Grade(0);
 
-    /** Degraded for a cause without a penalty. That outweighs any sum. */
+    /** The server is degraded for a cause without a penalty. This grade is worse than any sum of penalties. */
     public static final Grade AVOIDED = new Grade(MAX_PENALTY + 1);
 
     /** The server cannot serve. */

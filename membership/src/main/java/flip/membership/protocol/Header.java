@@ -51,25 +51,25 @@ public record Header(
     public enum Flag {
         /** The server lacks data that the plan gives it. */
         DATA_MISSING,
-        /** It reaches another server only through a third one. */
+        /** The server reaches another one only through a third one. */
         DETOUR,
-        /** Its disk takes no writes, so its vote is missing. */
+        /** The server's disk takes no writes, so its vote is missing. */
         DISK,
-        /** Its disk is slow, so agreements that need its vote take longer. */
+        /** The server's disk is slow, so agreements that need its vote take longer. */
         SLOW_DISK,
-        /** It stops, or its incarnation ends and a release takes long. It asks for {@link Change.Leaving}. */
+        /** The server stops, or its incarnation ends and a release takes long. It asks for {@link Change.Leaving}. */
         LEAVING,
-        /** It holds data with other settings than those in force. */
+        /** The server holds data with other settings than those in force. */
         OUTDATED_SETTINGS,
-        /** It has won the casting vote of its generation (W3). */
+        /** The server has the casting vote of its generation (W3). */
         CASTING_VOTE,
-        /** Its win does not count for now. It then gives way to a second winner (W8). */
+        /** The server's casting vote is suspended. The server then gives way to a second winner (W8). */
         WIN_SUSPENDED,
-        /** It never takes the casting vote of its generation (W4). */
+        /** The server never takes the casting vote of its generation (W4). */
         YIELDED,
-        /** It votes beside a witness, and its agent stops. */
+        /** The server votes beside a witness, and its agent stops. */
         STOPPING,
-        /** Its test of the witness has not passed (W7). */
+        /** The server's test of the witness has not passed (W7). */
         WITNESS_NOT_READY
     }
 

@@ -28,7 +28,7 @@ public record HealthCondition(Grade now, Grade next, ServiceRole role, boolean r
         ALL_CHECKS_FAIL(8),
         /** {@code next} is worse than {@code now} only because a check has just recovered. */
         RECOVERED(16),
-        /** A failed check has chased the data round. For now they stay on this server. */
+        /** The data have moved too often for a failed check. For now they stay on this server. */
         HOLD_DOWN(32),
         /** The server has a new leader, whose service may still be starting. */
         STARTING(64),
@@ -88,7 +88,7 @@ public record HealthCondition(Grade now, Grade next, ServiceRole role, boolean r
         return new HealthCondition(now, next, role, ready, flagBits, other);
     }
 
-    /** The same condition with these flags added. */
+    /** Returns this condition with these flags added. */
     public HealthCondition withFlags(Iterable<Flag> added) {
         long bits = flagBits;
         for (Flag flag : added) {
@@ -97,7 +97,7 @@ public record HealthCondition(Grade now, Grade next, ServiceRole role, boolean r
         return new HealthCondition(now, next, role, ready, bits, reason);
     }
 
-    /** The same condition with a flag set or cleared. */
+    /** Returns this condition with a flag set or cleared. */
     public HealthCondition with(Flag flag, boolean isSet) {
         return new HealthCondition(now, next, role, ready, isSet ? flagBits | flag.bit : flagBits & ~flag.bit, reason);
     }
@@ -136,7 +136,7 @@ public record HealthCondition(Grade now, Grade next, ServiceRole role, boolean r
         return !ready && has(Flag.UNSTABLE);
     }
 
-    /** Sums both grades up in one word. */
+    /** Summary of both grades. */
     public Fitness fitness() {
         if (now.isFailed()) {
             return next.isFailed() ? Fitness.UNFIT : Fitness.RISING;
@@ -157,7 +157,7 @@ public record HealthCondition(Grade now, Grade next, ServiceRole role, boolean r
         return isWaiting() ? "waiting" : fitness().word();
     }
 
-    /** The same condition with a reason of at most so many bytes. */
+    /** Returns this condition with a reason of at most so many bytes. */
     public HealthCondition truncated(int maxBytes) {
         return withReason(truncate(reason, maxBytes));
     }
@@ -171,7 +171,7 @@ public record HealthCondition(Grade now, Grade next, ServiceRole role, boolean r
         return new String(bytes, 0, end, StandardCharsets.UTF_8);
     }
 
-    /** The reason for readers on any server: it names the host that it speaks of. */
+    /** Returns the reason for readers on any server, with the server's id in place of "this host". */
     public String reasonOf(ServerId server) {
         return reason.replace("this host", server.value())
                 + (penalty() > 0 ? " (total penalty " + penalty() + ")" : "");

@@ -19,7 +19,7 @@ public record Incarnation(long identity, long number) {
         return new Incarnation(identity, number + 1);
     }
 
-    // Written out, because each message needs them, and those of a record are slow.
+    // The generated equals and hashCode of a record are too slow for a call on each message.
     @Override
     public boolean equals(Object other) {
         return other instanceof Incarnation that && identity == that.identity && number == that.number;

@@ -12,8 +12,7 @@ import java.time.Duration;
  */
 public record Message(Header header, Body body) {
     /**
-     * Highest number that a message may contain. A server that counts on from a number it was told therefore never
-     * reaches the end of numbers, where counting would start again from below.
+     * Highest number that a message may contain. So a counter that continues from a received number cannot overflow.
      */
     public static final long MAX_NUMBER = 1L << 62;
 
@@ -184,8 +183,8 @@ public record Message(Header header, Body body) {
     public record StateRefused(long sequenceNumber, boolean hasQuorum) implements Body {}
 
     /**
-     * Whose link probes the sender hears on one network segment. Two servers exchange these only while one of them does
-     * not hear the other there.
+     * Reports whose link probes the sender hears on one network segment. Two servers exchange these only while one of
+     * them does not hear the other there.
      *
      * @param hearsOthers whether the sender hears a third server
      * @param everHeard whether the sender has heard any server there since it began to listen
@@ -201,7 +200,8 @@ public record Message(Header header, Body body) {
     public sealed interface Report extends Body {}
 
     /**
-     * What the sender's pings show of the addresses that some server finds silent. It replaces the last such report.
+     * Results of the sender's pings, for the addresses that some server finds silent. Each report replaces the last
+     * one.
      */
     public record PingReport(ImmutableList<PingResult> results) implements Report {
         /** Most results. They fit into one datagram. */
@@ -209,7 +209,7 @@ public record Message(Header header, Body body) {
     }
 
     /**
-     * What the pings of one server show of one address.
+     * Result of one server's pings to one address.
      *
      * @param target digest of the datum and its owner
      */
@@ -219,7 +219,7 @@ public record Message(Header header, Body body) {
             /** The address has never answered the sender, or the sender's own network is in doubt. */
             UNKNOWN,
             ANSWERS,
-            /** It has answered before, and does not now. */
+            /** The address has answered before, and does not now. */
             SILENT
         }
     }

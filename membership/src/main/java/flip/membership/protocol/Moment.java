@@ -53,7 +53,7 @@ public record Moment(long nanos) implements Comparable<Moment> {
         return String.format("%.6fs", nanos / 1e9);
     }
 
-    // Written out, because each message needs them, and those of a record are slow.
+    // The generated equals and hashCode of a record are too slow for a call on each message.
     @Override
     public boolean equals(Object other) {
         return other instanceof Moment that && nanos == that.nanos;

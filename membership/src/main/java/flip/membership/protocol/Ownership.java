@@ -1,6 +1,8 @@
 package flip.membership.protocol;
 
-/** What the plan gives to this server. It decides how soon the server asks the witness (W2). */
+/**
+ * Share of the data that the plan gives to this server. The share decides how soon the server asks the witness (W2).
+ */
 public enum Ownership {
     /** No other server has data. */
     ALL,

@@ -21,13 +21,13 @@ public record RecoveryOrder(
 
     /**
      * Distance to the first epoch of the new cluster. The lost voters may have agreed to views that nobody else knows,
-     * but not to so many.
+     * but not to this many.
      */
     public static final long EPOCH_GAP = 1_000_000;
 
     /**
-     * Highest epoch that an operator may name. A million times a later one still fits 63 bits, as the tokens of
-     * elections must.
+     * Highest epoch that an operator may name. The fencing token of an election is a million times the epoch, and must
+     * fit 63 bits.
      */
     public static final long MAX_FLOOR = 9_000_000_000_000L;
 

@@ -16,7 +16,7 @@ public final class Roster {
 
     private final ImmutableList<Server> servers;
 
-    // Worked out once, because each message needs them.
+    // These indexes are computed once, because each message needs them.
     private final ImmutableSortedMap<ServerId, Server> byId;
     private final ImmutableSortedSet<ServerId> voters;
 

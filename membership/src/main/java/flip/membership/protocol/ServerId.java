@@ -34,7 +34,7 @@ public record ServerId(String value) implements Comparable<ServerId> {
         return value;
     }
 
-    // Written out, because each message needs them, and those of a record are slow.
+    // The generated equals and hashCode of a record are too slow for a call on each message.
     @Override
     public boolean equals(Object other) {
         return other instanceof ServerId that && value.equals(that.value);

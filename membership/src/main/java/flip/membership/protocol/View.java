@@ -82,7 +82,7 @@ public record View(
                 ViewExtensions.NONE);
     }
 
-    /** The same view with other exclusions and conditions, to tell what would happen. */
+    /** Returns this view with other exclusions and conditions, for a dry run. */
     public View with(ImmutableSortedSet<Exclusion> otherExclusions, Map<ServerId, ServerConditions> otherConditions) {
         return new View(
                 clusterId,
@@ -100,7 +100,7 @@ public record View(
                 extensions);
     }
 
-    /** The same view with other owners. */
+    /** Returns this view with other owners. */
     public View with(Owners others) {
         return new View(
                 clusterId,
@@ -173,7 +173,7 @@ public record View(
         return health(server, system).fitness();
     }
 
-    /** What a server reports for a system; fit if it reports nothing. */
+    /** Condition that a server reports for a system; fit if it reports nothing. */
     public HealthCondition health(ServerId server, String system) {
         return conditionsOf(server).healthOf(system);
     }
@@ -258,9 +258,9 @@ public record View(
     }
 
     /**
-     * Returns whether this cluster replaces the other one by a recovery order. Two orders may be given apart from each
-     * other at the same time. Then the cluster that began at the higher epoch wins, so that fencing tokens grow. Next
-     * count more recoveries, then the higher id. So all servers choose the same one.
+     * Returns whether this cluster replaces the other one by a recovery order. Two orders may be given independently at
+     * the same time. Then the cluster that began at the higher epoch wins, so that fencing tokens grow. Ties go to the
+     * cluster with more recoveries, and then to the higher id. So all servers choose the same one.
      */
     public boolean succeeds(View other) {
         Comparator<View> rank = Comparator.<View>comparingLong(view -> view.recoveryHistory.baseEpoch())

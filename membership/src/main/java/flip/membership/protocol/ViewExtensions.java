@@ -4,7 +4,7 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedMap;
 
 /**
- * Additions of later versions to a view. Each next view has them unchanged.
+ * Additions of later versions to a view. This version copies them unchanged into the next view.
  *
  * @param level protocol level that an agent needs to vote, and to hold data. A later version raises it only when every
  *     configured server has stated that level

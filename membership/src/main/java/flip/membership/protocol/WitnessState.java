@@ -4,7 +4,7 @@ package flip.membership.protocol;
  * Facts about the witness that a voter must remember across a restart.
  *
  * @param outcome of the casting vote on this server, in the generation of its known view
- * @param isSplit whether the last test had two winners (W7). That outlasts a generation
+ * @param isSplit whether the last test had two winners (W7). The flag outlasts a generation
  * @param unstoredFrom first ended generation whose handoff record the peer may still need (W9); 0 if there is none
  */
 public record WitnessState(Outcome outcome, boolean isSplit, long unstoredFrom) {
@@ -16,7 +16,7 @@ public record WitnessState(Outcome outcome, boolean isSplit, long unstoredFrom) 
         OPEN,
         /** This server is a quorum by itself (W3). */
         WON,
-        /** This server has won, but so may the other one. It must ask again before its win counts. */
+        /** This server has won, but the other one may have won, too. The win counts again after another claim. */
         SUSPENDED,
         /** This server never wins in this generation (W4). */
         YIELDED;

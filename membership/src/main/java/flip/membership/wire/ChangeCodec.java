@@ -28,7 +28,7 @@ final class ChangeCodec {
     /** The index in this list is what is written, so a new reason goes to the end. */
     private static final ImmutableList<Vote.Reason> REASONS = ImmutableList.copyOf(Vote.Reason.values());
 
-    /** The shortest is a renewal. */
+    /** The shortest change is a renewal, with two bytes. */
     static final WireList<Change> CHANGES =
             new WireList<>("changes", MAX_CHANGES, 2, ChangeCodec::write, ChangeCodec::read);
 

@@ -98,14 +98,14 @@ public final class ConditionCodec {
         String system = readSystem(in);
         Grade now = readGrade(in);
         Grade next = readGrade(in);
-        int marks = in.choice(2 * ROLES.size() - 1, "a role with its readiness");
+        int flags = in.choice(2 * ROLES.size() - 1, "a role with its readiness");
         return Map.entry(
                 system,
                 new HealthCondition(
                         now,
                         next,
-                        ROLES.get(marks / 2),
-                        marks % 2 == 1,
+                        ROLES.get(flags / 2),
+                        flags % 2 == 1,
                         in.number("a condition's flags"),
                         in.text("a condition's reason", HealthCondition.MAX_REASON_BYTES)));
     }

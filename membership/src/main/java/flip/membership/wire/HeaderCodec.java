@@ -49,7 +49,7 @@ final class HeaderCodec {
 
     static Header read(WireReader message) throws WireException {
         WireReader in = message.part("a header");
-        long bits = in.number("a header's marks");
+        long bits = in.number("a header's flags");
         return new Header(
                 in.id("the sender"),
                 in.fixed("the sender's identity"),

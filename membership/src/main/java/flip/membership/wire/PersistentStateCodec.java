@@ -31,7 +31,7 @@ final class PersistentStateCodec {
             MAX_NAMES,
             1,
             (out, datum) -> out.text(datum, ViewCodec.MAX_NAME_LENGTH),
-            in -> in.text("a datum's name", ViewCodec.MAX_NAME_LENGTH));
+            in -> in.text("the name of an address or job", ViewCodec.MAX_NAME_LENGTH));
 
     private static final WireList<Map.Entry<String, ImmutableSortedSet<String>>> SYSTEMS = new WireList<>(
             "systems",

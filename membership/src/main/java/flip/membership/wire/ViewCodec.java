@@ -38,11 +38,11 @@ public final class ViewCodec {
     /** Most sections of a view, far more than any version will need. */
     private static final int MAX_SECTIONS = 64;
 
-    /** The shortest has an id of one letter and two empty names. */
+    /** The shortest exclusion has an id of one letter and two empty names. */
     static final WireList<Exclusion> EXCLUSIONS = new WireList<>(
             "exclusions", View.MAX_EXCLUSIONS, 2 + 1 + 1, ViewCodec::writeExclusion, ViewCodec::readExclusion);
 
-    /** The shortest has an id of one letter, the marks, the identity and the incarnation. */
+    /** The shortest state has an id of one letter, the flags, the identity and the incarnation. */
     private static final WireList<Map.Entry<ServerId, ServerState>> SERVER_STATES = new WireList<>(
             "server states",
             View.MAX_SERVERS,
@@ -241,13 +241,13 @@ public final class ViewCodec {
     }
 
     private static ServerState readServerState(WireReader in) throws WireException {
-        int marks = in.choice(VOTER + STATE, "a server state's marks");
-        ServerState.State state = switch (marks & STATE) {
+        int flags = in.choice(VOTER + STATE, "a server state's flags");
+        ServerState.State state = switch (flags & STATE) {
             case 1 -> ServerState.State.DOWN;
             case 2 -> ServerState.State.OUT;
             default -> ServerState.State.UP;
         };
-        return new ServerState(readIncarnation(in), state, (marks & VOTER) != 0, (marks & STATE) == LEAVING);
+        return new ServerState(readIncarnation(in), state, (flags & VOTER) != 0, (flags & STATE) == LEAVING);
     }
 
     static void writeExclusion(WireWriter out, Exclusion exclusion) {

@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
  * Turns messages and persistent states into bytes, and back. The agent does the sealing and framing.
  *
  * <p>Servers of different versions form one cluster, so each version reads what a later one writes. It skips unknown
- * marks and unknown kinds of messages. It also skips what follows the known fields of a header, a body or a state. A
+ * flags and unknown kinds of messages. It also skips what follows the known fields of a header, a body or a state. A
  * view has exactly one encoding, and keeps its unknown sections.
  */
 public final class Wire {

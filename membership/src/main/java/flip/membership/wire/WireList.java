@@ -11,23 +11,23 @@ import java.util.function.Function;
  * List of values as bytes: their number, and each of them.
  *
  * @param what name of the elements, for errors
- * @param most most elements
- * @param each fewest bytes of one element
+ * @param maxSize most elements
+ * @param minElementBytes fewest bytes of one element
  * @param writer writes one element
  * @param reader reads one element
  */
-record WireList<T>(String what, int most, int each, BiConsumer<WireWriter, T> writer, Reader<T> reader) {
+record WireList<T>(String what, int maxSize, int minElementBytes, BiConsumer<WireWriter, T> writer, Reader<T> reader) {
     interface Reader<T> {
         T read(WireReader in) throws WireException;
     }
 
     void write(WireWriter out, Collection<T> list) {
-        out.count(list.size(), most, what);
+        out.count(list.size(), maxSize, what);
         list.forEach(element -> writer.accept(out, element));
     }
 
     ImmutableList<T> read(WireReader in) throws WireException {
-        int count = in.count(most, each, what);
+        int count = in.count(maxSize, minElementBytes, what);
         ImmutableList.Builder<T> list = ImmutableList.builder();
         for (int at = 0; at < count; at++) {
             list.add(reader.read(in));

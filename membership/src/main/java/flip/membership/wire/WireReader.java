@@ -76,11 +76,11 @@ public final class WireReader {
         return bytes[at++] & 0xff;
     }
 
-    /** Reads a byte from 0 to {@code most}. */
-    public int choice(int most, String what) throws WireException {
+    /** Reads a byte from 0 to {@code max}. */
+    public int choice(int max, String what) throws WireException {
         int value = octet(what);
-        if (value > most) {
-            throw refusal(at - 1, what + " must be 0 to " + most + ", not " + value);
+        if (value > max) {
+            throw refusal(at - 1, what + " must be 0 to " + max + ", not " + value);
         }
         return value;
     }
@@ -150,15 +150,15 @@ public final class WireReader {
     /**
      * Reads the number of elements that follow.
      *
-     * @param each fewest bytes of one element
+     * @param minElementBytes fewest bytes of one element
      */
-    public int count(int most, int each, String what) throws WireException {
+    public int count(int max, int minElementBytes, String what) throws WireException {
         int start = at;
         long value = bits("the number of " + what);
-        if (value < 0 || value > most) {
-            throw refusal(start, "there are at most " + most + " " + what + ", not " + value);
+        if (value < 0 || value > max) {
+            throw refusal(start, "there are at most " + max + " " + what + ", not " + value);
         }
-        need(Math.multiplyExact(value, each), what);
+        need(Math.multiplyExact(value, minElementBytes), what);
         return (int) value;
     }
 

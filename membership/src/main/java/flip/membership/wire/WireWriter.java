@@ -69,9 +69,9 @@ public final class WireWriter {
     }
 
     /** Writes the number of elements that follow. */
-    public void count(int value, int most, String what) {
-        if (value < 0 || value > most) {
-            throw new IllegalArgumentException("a message has at most " + most + " " + what + ", not " + value);
+    public void count(int value, int max, String what) {
+        if (value < 0 || value > max) {
+            throw new IllegalArgumentException("a message has at most " + max + " " + what + ", not " + value);
         }
         number(value);
     }

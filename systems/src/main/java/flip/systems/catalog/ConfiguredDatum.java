@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Datum with its system, as one configuration has them. A held datum is released with the tool that acquired it, even
- * if a newer configuration names another.
+ * Datum with its system, as one configuration has them. A held datum is released with the resource agent that acquired
+ * it, even if a newer configuration names another.
  *
  * @param configurationText text of that configuration
  * @param spec system, as configured there
@@ -18,8 +18,8 @@ public record ConfiguredDatum(String configurationText, SystemSpec spec, Datum d
     }
 
     /**
-     * Returns whether both use the same tools with the same arguments. The command of a job beside other steps does not
-     * count: only the job restarts for it.
+     * Returns whether both use the same resource agents with the same arguments. The command of a job beside other
+     * steps does not count: only the job restarts for it.
      */
     public boolean worksLike(ConfiguredDatum other) {
         return spec.steps().equals(other.spec.steps())
@@ -38,7 +38,7 @@ public record ConfiguredDatum(String configurationText, SystemSpec spec, Datum d
         return new ConfiguredDatum(newer.configurationText, spec, datum);
     }
 
-    /** Returns whether the other one releases the datum with the same tool and arguments. */
+    /** Returns whether the other one releases the datum with the same resource agent and arguments. */
     public boolean releasesLike(ConfiguredDatum other) {
         List<ResourceAgent> others = other.spec.steps();
         return spec.steps().size() == others.size()

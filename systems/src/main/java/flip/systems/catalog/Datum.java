@@ -19,7 +19,7 @@ public record Datum(
         this(id, configJson, environment, configJson);
     }
 
-    /** Returns whether one can become the other while it is held. */
+    /** Returns whether a held datum can take the other's settings without a release. */
     public boolean worksLike(Datum other) {
         return id.equals(other.id) && fixedConfigJson.equals(other.fixedConfigJson);
     }
@@ -34,7 +34,7 @@ public record Datum(
         return hasKernelLease(environment);
     }
 
-    /** The same for the variables of a datum, or of one of its runs. */
+    /** Returns whether the variables of a datum, or of one of its runs, have {@code kernel_lease}. */
     public static boolean hasKernelLease(Map<String, String> environment) {
         return "true".equals(environment.get("FLIP_CONFIG_kernel_lease"));
     }

@@ -10,6 +10,6 @@ import java.time.Duration;
  *     cluster has a new id, so it assumes the longest possible permits until then
  */
 public record FormerPermits(Duration maxTtl, long clusterId) {
-    /** Those of a first document. */
+    /** Record of a first document, which has no former permits. */
     public static final FormerPermits NONE = new FormerPermits(Duration.ZERO, 0);
 }

@@ -66,7 +66,7 @@ public record HealthCheck(
                 Optional.empty());
     }
 
-    /** Thing that is checked. */
+    /** Type of a check. */
     public enum Kind {
         HTTP,
         TCP,
@@ -83,7 +83,7 @@ public record HealthCheck(
         }
     }
 
-    /** The same check with another role and penalty. */
+    /** Returns this check with another role and penalty. */
     public HealthCheck with(boolean role, int penalty) {
         return new HealthCheck(kind, words, exists, interval, timeout, rise, fall, failure, role, penalty, http, user);
     }

@@ -118,7 +118,7 @@ public record Order(Kind kind, String server, String system, String group, Metad
             throw new IllegalArgumentException("an order to " + kind + " lacks a name, or has one too many");
         }
         if (hasServer) {
-            ServerId unused = new ServerId(server); // Refuses what can be no id.
+            ServerId unused = new ServerId(server); // The constructor refuses an invalid id.
         }
     }
 
@@ -176,7 +176,7 @@ public record Order(Kind kind, String server, String system, String group, Metad
                 && (isMove() || server.equals(other.server));
     }
 
-    /** Returns whether this order has a say in where the group is. */
+    /** Returns whether this order affects the placement of the group. */
     public boolean concerns(String ofSystem, String ofGroup) {
         return !server.isEmpty()
                 && (system.isEmpty() || system.equals(ofSystem))

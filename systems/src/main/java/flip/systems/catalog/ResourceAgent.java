@@ -8,10 +8,10 @@ public sealed interface ResourceAgent {
     /** Configured name of the script, or of the driver. */
     String name(Verb verb);
 
-    /** The step that this tool carries out. */
+    /** The step that this resource agent carries out. */
     Step step();
 
-    /** Returns whether this tool can release what the other one acquired. */
+    /** Returns whether this resource agent can release what the other one acquired. */
     boolean releasesLike(ResourceAgent other);
 
     /**

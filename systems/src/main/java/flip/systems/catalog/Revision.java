@@ -60,7 +60,7 @@ public record Revision(
         return orders.stream().filter(it -> it.kind() == Order.Kind.REBOOT).findFirst();
     }
 
-    /** The same, if that server has it. */
+    /** The turn to reboot, if that server has it. */
     public Optional<Order> rebootOf(ServerId server) {
         return reboot().filter(it -> it.server().equals(server.value()));
     }

@@ -43,7 +43,7 @@ public record Supervision(
     /** The defaults. */
     public static final Supervision NONE = of(ImmutableList.of(), false, FailbackPolicy.IMMEDIATE, Program.NONE);
 
-    /** Makes a supervision with only what decides where data are. */
+    /** Makes a supervision with the settings that affect placement, and defaults for the rest. */
     public static Supervision of(
             ImmutableList<HealthCheck> health, boolean releasesWhenAllFail, FailbackPolicy failback, Program fence) {
         return new Supervision(
@@ -64,7 +64,7 @@ public record Supervision(
                 true);
     }
 
-    /** The same for a system that follows a path. Such a system also needs the policy {@code stop}. */
+    /** Returns this supervision for a system that follows a path. Such a system also needs the policy {@code stop}. */
     public Supervision following(String path) {
         return new Supervision(
                 health,
@@ -84,7 +84,7 @@ public record Supervision(
                 pingCheck);
     }
 
-    /** The same with other health checks. */
+    /** Returns this supervision with other health checks. */
     public Supervision withHealth(ImmutableList<HealthCheck> health) {
         return new Supervision(
                 health,

@@ -10,13 +10,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Configured system: a named set of data, with the tool that acquires and releases them.
+ * Configured system: a named set of data, with the resource agent that acquires and releases them.
  *
  * @param name unique name
  * @param kind how the groups are placed
  * @param groups sorted by name
  * @param servers servers that may hold data of this system, by priority, then id
- * @param steps tools that acquire and release the data, in the order of {@link Step}
+ * @param steps resource agents that acquire and release the data, in the order of {@link Step}
  * @param policy what a server without a lease does with its data
  * @param conflict what a server does when a rival claims a datum that it holds
  * @param timeout time limit of one run
@@ -54,9 +54,9 @@ public record SystemSpec(
 
     /** Behaviour of a server without a lease. */
     public enum NoQuorumPolicy {
-        /** Keeps them, and acquires nothing new. */
+        /** Keeps its data, and acquires nothing new. */
         FREEZE,
-        /** Releases them when the lease ends. */
+        /** Releases its data when the lease ends. */
         STOP
     }
 
@@ -84,7 +84,7 @@ public record SystemSpec(
         }
     }
 
-    /** Tool of the first step. It puts the datum itself on the host, such as an address. */
+    /** Resource agent of the first step. It puts the datum itself on the host, such as an address. */
     public ResourceAgent firstStep() {
         return steps.get(0);
     }
@@ -108,7 +108,7 @@ public record SystemSpec(
     }
 
     /** Names of the scripts and drivers of all steps. */
-    public ImmutableSet<String> toolNames() {
+    public ImmutableSet<String> resourceAgentNames() {
         return steps.stream()
                 .flatMap(it -> Stream.of(Verb.values()).map(it::name))
                 .collect(ImmutableSet.toImmutableSet());
@@ -164,12 +164,12 @@ public record SystemSpec(
         return group.isEmpty() ? name : name + "/" + displayName(group);
     }
 
-    /** The same system with another supervision. */
+    /** Returns this system with another supervision. */
     public SystemSpec with(Supervision other) {
         return with(groups, other);
     }
 
-    /** The same system with other groups. */
+    /** Returns this system with other groups. */
     public SystemSpec with(ImmutableList<DataGroup> others) {
         return with(others, supervision);
     }

@@ -1,5 +1,5 @@
 /**
- * Systems, their data and their tools, as configured, and the agreed document that has them.
+ * Systems, their data and their resource agents, as configured, and the agreed document that has them.
  *
  * <p>May use {@code flip.membership.protocol} and {@code flip.membership.wire}.
  */

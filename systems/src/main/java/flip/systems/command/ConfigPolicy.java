@@ -4,28 +4,28 @@ import flip.systems.catalog.ClusterSpec;
 import java.util.Collection;
 
 /**
- * Decides whether a configuration is proposed. Its effect decides, and never where it comes from or who has changed
- * what before (docs/guides/deploy.md, "Which configuration wins").
+ * Decides whether a configuration is proposed. The decision depends on the trigger, the version and the risks, and
+ * never on earlier changes (docs/guides/deploy.md, "Which configuration wins").
  */
 public final class ConfigPolicy {
-    /** Why a configuration is offered. */
+    /** Reason why a configuration is offered. */
     public enum Trigger {
-        /** An agent has started with it. Nobody may be watching. */
+        /** An agent has started with the file, perhaps unattended. */
         START,
-        /** An operator has had the agent read its file again. */
+        /** An operator has reloaded the agent's file. */
         RELOAD,
-        /** A command names it, and nobody has accepted its risks. */
+        /** A command names the file, and nobody has accepted its risks. */
         APPLY,
-        /** A command names it, and the operator accepts its risks. */
+        /** A command names the file, and the operator accepts its risks. */
         FORCE
     }
 
-    /** What becomes of a configuration. */
+    /** Decision about a configuration. */
     public enum Verdict {
         PROPOSE,
-        /** Its version is not above the one in force. */
+        /** The version is not above the one in force. */
         NOT_NEWER,
-        /** It has a {@link Risk} that nobody has accepted. */
+        /** The configuration has a {@link Risk} that nobody has accepted. */
         NEEDS_FORCE
     }
 

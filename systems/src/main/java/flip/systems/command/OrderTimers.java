@@ -20,7 +20,10 @@ public final class OrderTimers {
     /** Longest pause between two checks, because the clock may be set. */
     private static final Duration MAX_DELAY = Duration.ofSeconds(5);
 
-    /** The same during a drain or drill: an abandoned step may keep data off their only server. */
+    /**
+     * Longest pause during a drain or drill. It is short, because an abandoned step may keep data off their only
+     * server.
+     */
     private static final Duration MAX_STEP_DELAY = Duration.ofMillis(200);
 
     /** Pause between the turns of two servers, and between two tries of one. */

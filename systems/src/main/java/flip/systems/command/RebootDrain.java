@@ -30,15 +30,15 @@ public final class RebootDrain {
 
     private Moment knownSince = Moment.NEVER;
 
-    /** What a server must do about its own turn. */
+    /** State of a server's own turn. */
     public enum State {
-        /** It has none. */
+        /** The server has no turn. */
         NONE,
         /** The turn goes on. */
         WAITING,
-        /** It has rebooted, and works. The turn ends. */
+        /** The server has rebooted, and works. The turn ends. */
         REBOOTED,
-        /** It has not rebooted in time. The turn ends, unless the host is shutting down. */
+        /** The server has not rebooted in time. The turn ends, unless the host is shutting down. */
         OVERDUE
     }
 
@@ -58,7 +58,7 @@ public final class RebootDrain {
      * @param workingVoters voters that could take part in an agreement now
      */
     public static Optional<String> whyVoteIsNeeded(ServerId server, View view, Set<ServerId> workingVoters) {
-        // One of a pair goes on alone when the other one yields (W4).
+        // One server of a pair gets the casting vote when the other one yields (W4).
         int needed = view.hasWitness() ? 1 : view.quorum();
         if (workingVoters.stream().filter(it -> !it.equals(server)).count() >= needed) {
             return Optional.empty();

@@ -25,7 +25,7 @@ public record Risk(Kind kind, String subject) {
         /** The datum is gone from its system, or no server carries that any more. */
         DATUM_REMOVED,
         SERVER_REMOVED,
-        /** Each server gets what had one owner. */
+        /** The system becomes replicated, so each server gets what had one owner. */
         REPLICATED,
         /** The policy goes from {@code stop} to {@code freeze}. */
         FREEZE,
@@ -38,7 +38,7 @@ public record Risk(Kind kind, String subject) {
         NOT_YIELDING,
         /** A server that is cut off has less time to release what no kernel lease stops. */
         GUARD_SHORTENED,
-        /** The gateway becomes the witness, so both servers can win. */
+        /** The gateway becomes the witness, so both servers can get the casting vote. */
         GATEWAY_WITNESS
     }
 

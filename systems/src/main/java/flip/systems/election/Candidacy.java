@@ -3,7 +3,8 @@ package flip.systems.election;
 import java.time.Duration;
 
 /**
- * What other servers know of a candidate. Its value is missing, because a long one would delay locks.
+ * The part of a candidate that other servers know. The candidate's value is left out, because a long one would delay
+ * locks.
  *
  * @param id label that the program chose
  * @param ttl length of its permits

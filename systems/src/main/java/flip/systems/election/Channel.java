@@ -63,7 +63,7 @@ final class Channel {
         if (update instanceof Update.Announce) {
             announcements.put(path, update);
         } else {
-            announcements.remove(path); // It would arrive after this newer update.
+            announcements.remove(path); // The announcement would arrive after this newer update.
             updates.put(path, update);
         }
     }
@@ -74,7 +74,10 @@ final class Channel {
         (term.replicas().contains(peer) ? updates : announcements).put(keyOf(update), update);
     }
 
-    /** No path is empty, or has a space. */
+    /**
+     * Key by which updates of the table are merged. It cannot collide with a path, which is never empty and has no
+     * space.
+     */
     private static String keyOf(Update update) {
         return update instanceof Update.Store store ? recordKey(store.path()) : "";
     }

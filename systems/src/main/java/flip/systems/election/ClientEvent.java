@@ -22,7 +22,7 @@ public sealed interface ClientEvent {
      */
     record Permit(long n) implements ClientEvent {}
 
-    /** That ping gets no permit. An earlier permit stays valid. */
+    /** The ping with that number gets no permit. An earlier permit stays valid. */
     record Wait(long n, WaitReason reason) implements ClientEvent {}
 
     /**

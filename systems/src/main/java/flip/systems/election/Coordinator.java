@@ -125,8 +125,8 @@ final class Coordinator {
     /** Moment at which the leader of each followed path was asked last. It outlasts the term. */
     private final Map<String, Moment> askedAt;
 
-    /** Earliest end of unknown permits that a complete table vouches for. */
-    private Moment vouchedEndAt = Moment.FOREVER;
+    /** Earliest end of unknown permits, as reported by a member with a complete table. */
+    private Moment reportedPermitsEndAt = Moment.FOREVER;
 
     /** End of the longest permit that the document allows, if it was given just before this term. */
     private Moment formerPermitsEndAt = Moment.FOREVER;
@@ -176,11 +176,15 @@ final class Coordinator {
 
     private void reported(Moment now, ServerId from, Update.Reported report) {
         if (unreported.remove(from)) {
-            report.unknownPermitsFor().ifPresent(it -> vouchedEndAt = Moment.earlier(vouchedEndAt, now.plus(it)));
+            report.unknownPermitsFor()
+                    .ifPresent(it -> reportedPermitsEndAt = Moment.earlier(reportedPermitsEndAt, now.plus(it)));
         }
     }
 
-    /** A table may have missed the end of a lock. A higher token was granted only after the lower one was over. */
+    /**
+     * Keeps the reservation with the highest token. A table may have missed the end of a lock, and a higher token
+     * proves that end.
+     */
     private void reserve(String path, Reservation reported) {
         Lock lock = locks.computeIfAbsent(path, it -> new Lock());
         Comparator<Reservation> order =
@@ -296,7 +300,10 @@ final class Coordinator {
         return bounds.orElseThrow().admits(candidacy);
     }
 
-    /** E1: under this document no coordinator grants a longer lock again, so what is found here stays true. */
+    /**
+     * Reports when all permits beyond max_ttl have ended. E1: no coordinator grants a longer lock under this document,
+     * so the finding stays true.
+     */
     private void checkLongerPermits(Moment now, View view) {
         if (checkPermitsAt.isAfter(now)) {
             return;
@@ -324,9 +331,9 @@ final class Coordinator {
         }
     }
 
-    /** Each of the two bounds is enough by itself. */
+    /** End of all unknown permits. Each of the two bounds is safe by itself, so the earlier one counts. */
     private Moment unknownPermitsEndAt() {
-        return Moment.earlier(vouchedEndAt, formerPermitsEndAt);
+        return Moment.earlier(reportedPermitsEndAt, formerPermitsEndAt);
     }
 
     private void decideAll(Moment now) {
@@ -372,8 +379,9 @@ final class Coordinator {
     }
 
     /**
-     * Without a record, the candidate's word counts. It takes the answer only while its former permit is valid, and
-     * until then nobody else can have got the lock (E1).
+     * Lets a candidate resume its lock, or denies that. Without a record, the coordinator trusts the candidate. The
+     * candidate accepts the answer only while its former permit is valid, and until then nobody else can have got the
+     * lock (E1).
      */
     private void resume(String path, Lock lock, Claimant claimant) {
         boolean isOwn = lock.reservation

@@ -73,8 +73,8 @@ public final class Elector {
     }
 
     /**
-     * Spares a new cluster its wait. E1 then rests on the caller, who must know that no program has a permit. So it is
-     * only for development and tests. Call it before the first event.
+     * Skips the wait of a new cluster for unknown permits. E1 then rests on the caller, who must know that no program
+     * has a permit. So it is only for development and tests. Call it before the first event.
      */
     public void assumeNoEarlierPermits() {
         isBeforeFirstGrant = true;
@@ -194,7 +194,8 @@ public final class Elector {
     private void report(Moment now, Channel coordinator) {
         locks.report(now, coordinator);
         table.report(now, coordinator);
-        coordinator.put(new Update.Reported(isBeforeFirstGrant ? Optional.of(Duration.ZERO) : table.vouch(now)));
+        coordinator.put(
+                new Update.Reported(isBeforeFirstGrant ? Optional.of(Duration.ZERO) : table.unknownPermitsBound(now)));
     }
 
     private void coordinate(Moment now, OwnCoordinator local) {

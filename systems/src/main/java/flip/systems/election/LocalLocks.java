@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * The paths in which programs of this server take part, and the locks that they have.
  *
  * <p>Only the first candidate of each path is entered with the coordinator, under a <em>ticket</em>. Each change of
- * that candidate draws a new ticket. So a grant that was on its way finds no taker, and the coordinator frees it on the
- * next claim.
+ * that candidate draws a new ticket. So a grant for an old ticket is ignored, and the coordinator frees it on the next
+ * claim.
  */
 final class LocalLocks {
     private static final class PathState {
@@ -122,7 +122,7 @@ final class LocalLocks {
         if (participant.formerToken() != Leader.VACANT) {
             resuming.add(participant);
         }
-        if (formerSelf(participant)
+        if (previousConnection(participant)
                 .filter(it -> !path.participants.contains(it))
                 .isPresent()) {
             path.entered = participant;
@@ -140,7 +140,7 @@ final class LocalLocks {
     }
 
     /** Returns the leader on this server that the participant proves to be, on an earlier connection. */
-    Optional<Participant> formerSelf(Participant participant) {
+    Optional<Participant> previousConnection(Participant participant) {
         return Optional.ofNullable(paths.get(participant.path))
                 .filter(path -> path.lock.isPresent() && path.lock.get().token() == participant.formerToken())
                 .map(path -> path.entered)
@@ -285,7 +285,7 @@ final class LocalLocks {
         orphans.forEach(orphan -> paths.remove(orphan.path().name, orphan.path()));
     }
 
-    /** Tells the coordinator of a new term everything. From now on it hears of each change. */
+    /** Tells the coordinator of a new term everything. From now on each change is sent to it. */
     void report(Moment now, Channel channel) {
         coordinator = Optional.of(channel);
         paths.values().forEach(path -> claim(now, path));
@@ -350,7 +350,7 @@ final class LocalLocks {
         path.participants.stream().filter(resuming::contains).forEach(denied::add);
     }
 
-    /** A second request changes neither the reason nor the end of the grace. */
+    /** Asks the leader to resign. A second request changes neither the reason nor the end of the grace. */
     private void askToResign(Moment now, PathState path, ResignReason reason) {
         Participant leader = Objects.requireNonNull(path.entered);
         Resignation resignation = path.resignation.orElseGet(

@@ -46,7 +46,10 @@ final class LockTable {
         term = next;
     }
 
-    /** E1: the server has had no lease since the view that ended it (I10), so its last permit was given before now. */
+    /**
+     * Reserves the lock of a server that has ended. E1: the server has had no lease since the view that ended it (I10),
+     * so its last permit was given before now.
+     */
     private static Entry reserve(Moment now, Entry entry) {
         Duration delay = ElectionLimits.lockDelay(entry.lock().candidacy().ttl());
         return new Entry(entry.lock().with(false, delay), now.plus(delay), entry.term());
@@ -78,7 +81,7 @@ final class LockTable {
     }
 
     /** Time for which a permit may be valid that this table lacks; empty unless the table is complete. */
-    Optional<Duration> vouch(Moment now) {
+    Optional<Duration> unknownPermitsBound(Moment now) {
         return complete ? Optional.of(ElectionLimits.remaining(now, unknownPermitsEndAt)) : Optional.empty();
     }
 

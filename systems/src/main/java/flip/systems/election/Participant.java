@@ -15,10 +15,13 @@ final class Participant {
     final Peer peer;
     final Moment joinedAt;
 
-    /** Whether it is passed over until its connection gets a permit. */
+    /** Whether this candidate is skipped until its connection gets a permit. */
     boolean suspended;
 
-    /** Moment at which it got its former lock back. A permit of the earlier connection may be as new as that. */
+    /**
+     * Moment at which this candidate got its former lock back. A permit of the earlier connection may be as new as
+     * that.
+     */
     Moment resumedAt = Moment.NEVER;
 
     /** Reason why its earlier connection ended, if this process knows that. */
@@ -49,7 +52,7 @@ final class Participant {
                 : Candidacy.NONE;
     }
 
-    /** Token of the lock that it has asked to resume. */
+    /** Token of the lock that this candidate has asked to resume. */
     long formerToken() {
         return join.isPresent() ? join.get().token() : Leader.VACANT;
     }

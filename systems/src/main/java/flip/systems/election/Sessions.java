@@ -14,7 +14,7 @@ import java.util.TreeMap;
 
 /** The connections of programs on this server: their requests, permits and timeouts. */
 final class Sessions {
-    /** Silence after which the candidates of a connection are passed over. It is four missed pings. */
+    /** Silence after which the candidates of a connection are passed over. That time is four missed pings. */
     private static final Duration SUSPEND_TIMEOUT = Duration.ofSeconds(1);
 
     private static final class Session {
@@ -39,7 +39,7 @@ final class Sessions {
 
         Moment suspendAt = Moment.FOREVER;
 
-        /** Kept, because each step asks all sessions for it. */
+        /** This moment is cached, because each step reads it from all sessions. */
         Moment expiresAt = Moment.FOREVER;
 
         Session(long connection, Peer peer) {
@@ -114,7 +114,7 @@ final class Sessions {
         session.participants.put(participant.ref, participant);
         participant.join.ifPresent(join -> session.ttls.add(join.ttl()));
         // The end of the earlier connection may not have come yet.
-        locks.formerSelf(participant)
+        locks.previousConnection(participant)
                 .filter(it -> it.connection != session.connection && sessions.containsKey(it.connection))
                 .ifPresent(it -> close(participant.joinedAt, it.connection, EndReason.DISCONNECTED));
         locks.add(participant.joinedAt, participant);
@@ -240,8 +240,8 @@ final class Sessions {
     }
 
     /**
-     * Passes over candidates without a fresh permit. They keep their places and locks. A paused one would block its
-     * path for its ttl. A refused one would lead for the rest of an old permit, and then lose (E3).
+     * Passes over candidates without a fresh permit. They keep their places and locks. A paused candidate would block
+     * its path for its ttl. A refused one would lead for the rest of an old permit, and then lose (E3).
      */
     private void setSuspended(Moment now, Session session, boolean suspended) {
         if (session.suspended != suspended) {

@@ -27,7 +27,7 @@ public sealed interface Event {
     /** A run has ended. */
     record RunEnded(long run, RunOutcome runOutcome) implements Report {}
 
-    /** News from this host about its data or systems. Thousands may come at once. */
+    /** Report of this host about its data or systems. Thousands may come at once. */
     sealed interface Report extends Event {}
 
     /** Reports have come, in this order. The node checks what to do next only once for all. */
@@ -74,7 +74,7 @@ public sealed interface Event {
      */
     record Failed(String system, String datum, Step step, String reason) implements Report {}
 
-    /** These are now the followed paths whose leader is on this server. */
+    /** The set of followed paths whose leader is on this server has changed. */
     record LocksChanged(ImmutableSortedSet<String> paths) implements Event {}
 
     /** A leader on this server wants to resume its lock. It cannot wait until the server is mature. */

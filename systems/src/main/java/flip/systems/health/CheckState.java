@@ -23,17 +23,18 @@ final class CheckState {
     private static final Duration MAX_UNSERVED_WAIT = Duration.ofSeconds(2);
 
     /**
-     * Whether a first failure does not decide alone. The other servers must first report that they try the check, too.
+     * Whether a first failure must be repeated before it counts. The other servers must first report that they try the
+     * check, too.
      */
     private boolean repeatsFirstFailure;
 
     private boolean tried;
     private boolean passing;
 
-    /** Results in a row that speak against {@link #passing}, and that speak for it. */
-    private int against;
+    /** Results in a row that contradict {@link #passing}, and results in a row that confirm it. */
+    private int contraryResults;
 
-    private int steady = STABLE_RESULTS;
+    private int stableResults = STABLE_RESULTS;
     private String reason = "";
 
     /** The last result, and how often in a row it has come. */
@@ -92,7 +93,7 @@ final class CheckState {
     }
 
     /** Returns whether a try has failed, and the check has not recovered from that. */
-    boolean isInTrouble() {
+    boolean hasUnrecoveredFailure() {
         return tried && condition.fitness() != Fitness.FIT;
     }
 
@@ -111,7 +112,7 @@ final class CheckState {
         return recoveredEverywhereAt;
     }
 
-    /** Takes the result of a try. The first one decides alone, unless an added check fails it. */
+    /** Takes the result of a try. The first result counts at once, except for the first failure of an added check. */
     void tried(Moment now, Optional<String> failure) {
         boolean isRepeated = repeatsFirstFailure && failure.isPresent();
         repeatsFirstFailure = false;
@@ -129,12 +130,12 @@ final class CheckState {
             reason = check + ": " + failure.get();
         }
         if (tried && failure.isEmpty() == passing) {
-            steady = against > 0 ? 0 : Math.min(STABLE_RESULTS, steady + 1);
-            against = 0;
-        } else if (!tried || ++against >= (passing ? check.fall() : check.rise())) {
+            stableResults = contraryResults > 0 ? 0 : Math.min(STABLE_RESULTS, stableResults + 1);
+            contraryResults = 0;
+        } else if (!tried || ++contraryResults >= (passing ? check.fall() : check.rise())) {
             passing = failure.isEmpty();
-            against = 0;
-            steady = STABLE_RESULTS;
+            contraryResults = 0;
+            stableResults = STABLE_RESULTS;
         }
         if (!tried || (passing && failure.isEmpty())) {
             lastGoodAt = now;
@@ -149,15 +150,15 @@ final class CheckState {
                     check.failure() == Fitness.UNFIT ? Moment.earlier(shownAt, now.plus(MAX_UNSERVED_WAIT)) : shownAt;
         }
         tried = true;
-        boolean isTurning = !check.role() && against > 0 && steady == STABLE_RESULTS;
-        condition = passing && !isTurning
+        boolean isChanging = !check.role() && contraryResults > 0 && stableResults == STABLE_RESULTS;
+        condition = passing && !isChanging
                 ? HealthCondition.FIT
-                : conditionOf(passing, isTurning, !passing && isTurning ? check + ": it has begun to pass" : reason);
+                : conditionOf(passing, isChanging, !passing && isChanging ? check + ": it has begun to pass" : reason);
     }
 
-    private HealthCondition conditionOf(boolean passesNow, boolean isTurning, String words) {
+    private HealthCondition conditionOf(boolean passesNow, boolean isChanging, String words) {
         return HealthCondition.of(
-                passesNow ? Grade.OK : check.grade(), passesNow == isTurning ? check.grade() : Grade.OK, words);
+                passesNow ? Grade.OK : check.grade(), passesNow == isChanging ? check.grade() : Grade.OK, words);
     }
 
     /** A check that has just recovered keeps its former grade here. So the end of a shared fault moves nothing. */

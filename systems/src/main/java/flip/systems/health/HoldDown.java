@@ -10,11 +10,13 @@ import java.util.Queue;
 import java.util.TreeMap;
 
 /**
- * Keeps a failed check from chasing the data of one system round, like the hold-down timer of a routing protocol.
+ * Keeps a failed check from moving the data of one system from server to server, like the hold-down timer of a routing
+ * protocol.
  *
  * <p>A check may fail wherever the address is, as under overload. Each move then only cuts the clients' connections.
- * All servers count such moves in a row. The server that gets a group by one too many reports that, and keeps what it
- * has for a while. Any other move ends the row, so one server that flaps begins no hold-down.
+ * All servers count such moves in a row. The server that gets a group by move number {@link #MAX_MOVES} reports a
+ * hold-down, and keeps what it has for a while. Any other move ends the row, so one server that flaps begins no
+ * hold-down.
  *
  * <p>Only checks are overruled. A hold-down ends with a failure of the host, with any order, and when the server gets
  * further data.

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What one scan of this host has found. {@link HostFitness} judges it.
+ * Result of one scan of this host. {@link HostFitness} evaluates it.
  *
  * @param revision of the document that says what to look for
  * @param cutOff whether no interface towards the other servers has a carrier
@@ -47,7 +47,7 @@ public record HostFacts(long revision, boolean cutOff, ImmutableList<Defect> def
      * Returns the systems whose interface is missing or has no carrier, each with its reason.
      *
      * <p>A carrier does not count while this server is cut off. The others replace it anyway. If it also asked for
-     * fewer data, it would get none for a moment after the cut, and its addresses would go to and fro.
+     * fewer data, it would get none for a moment after the cut, and its addresses would move twice.
      */
     public ImmutableSortedMap<String, String> disconnected() {
         Map<String, String> reasons = reasons(Kind.NO_INTERFACE);

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges the scans of this host: how fit is it for each system? There is one for each node.
+ * Derives the fitness of this host for each system from its scans. Each node has one instance.
  *
  * <p>A change counts only when a later scan confirms it. Until then the server is undecided, and no data move to or
  * from it. In that time the other servers report whether they have the same trouble. So a switch that fails, or comes
@@ -43,7 +43,10 @@ public final class HostFitness {
      */
     static final Duration CONFIRM_DELAY = Duration.ofSeconds(1);
 
-    /** The same for an interface that is lost under an unchanged document. A switch fails for all servers at once. */
+    /**
+     * Time until the loss of an interface counts, under an unchanged document. It is short, because a switch fails for
+     * all servers at once.
+     */
     static final Duration CARRIER_CONFIRM_DELAY = Duration.ofMillis(100);
 
     /** A finding. It is undecided until a scan at or after {@code confirmAt}, and then that moment is FOREVER. */
@@ -60,7 +63,7 @@ public final class HostFitness {
         }
     }
 
-    // The four rows.
+    // One map for each row of the table above.
     private Map<String, Finding> unusable = ImmutableMap.of();
     private Map<String, Finding> unroutable = ImmutableMap.of();
     private Map<String, Finding> unset = ImmutableMap.of();
@@ -75,10 +78,10 @@ public final class HostFitness {
     /** Takes a scan. Returns the systems whose verdict has changed, each with the new one. */
     public ImmutableSortedMap<String, HealthCondition> scanned(Moment now, HostFacts facts) {
         boolean isSameRevision = revision.equals(OptionalLong.of(facts.revision()));
-        unusable = judgeUnusable(now, facts, isSameRevision);
-        unroutable = judgeRoutes(now, facts, Kind.NO_ROUTE, unroutable);
-        unset = judgeRoutes(now, facts, Kind.UNSET_ROUTE, unset);
-        unprotected = judgeProtection(now, facts);
+        unusable = evaluateUnusable(now, facts, isSameRevision);
+        unroutable = evaluateRoutes(now, facts, Kind.NO_ROUTE, unroutable);
+        unset = evaluateRoutes(now, facts, Kind.UNSET_ROUTE, unset);
+        unprotected = evaluateProtection(now, facts);
         revision = OptionalLong.of(facts.revision());
 
         Map<String, HealthCondition> before = verdicts;
@@ -103,7 +106,7 @@ public final class HostFitness {
         return due;
     }
 
-    private Map<String, Finding> judgeUnusable(Moment now, HostFacts facts, boolean isSameRevision) {
+    private Map<String, Finding> evaluateUnusable(Moment now, HostFacts facts, boolean isSameRevision) {
         Map<String, String> disconnected = facts.disconnected();
         Map<String, String> reasons = new TreeMap<>(disconnected);
         reasons.putAll(facts.reasons(Kind.DRIVER_FAILED));
@@ -128,7 +131,7 @@ public final class HostFitness {
     }
 
     /** A server that is cut off may have lost its routes with the link, so its last findings stand. */
-    private Map<String, Finding> judgeRoutes(Moment now, HostFacts facts, Kind kind, Map<String, Finding> before) {
+    private Map<String, Finding> evaluateRoutes(Moment now, HostFacts facts, Kind kind, Map<String, Finding> before) {
         if (facts.cutOff()) {
             return new TreeMap<>(Maps.filterValues(before, it -> it.fitness().isDecided()));
         }
@@ -143,7 +146,7 @@ public final class HostFitness {
     }
 
     /** A driver that restarts changes nothing: the last finding stands until it is ready. */
-    private Map<String, Finding> judgeProtection(Moment now, HostFacts facts) {
+    private Map<String, Finding> evaluateProtection(Moment now, HostFacts facts) {
         Map<String, String> reasons = facts.reasons(Kind.KERNEL_LEASE_UNKNOWN);
         reasons.keySet().retainAll(unprotected.keySet());
         reasons.putAll(facts.reasons(Kind.NO_KERNEL_LEASE));

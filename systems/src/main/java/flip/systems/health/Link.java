@@ -13,8 +13,8 @@ import java.util.function.Predicate;
 /**
  * Decides whether the switch port behind one interface of this server forwards.
  *
- * <p>Silence between two servers may be the fault of either port, of the switch, or of a firewall. Only a witness tells
- * them apart: a server that hears a third one, but not this one.
+ * <p>Silence between two servers may be the fault of either port, of the switch, or of a firewall. Only an
+ * <em>observer</em> tells them apart: a server that hears a third one, but not this one.
  *
  * <p>Time is counted in rounds of probes. So a pause of this process does not look like silence.
  */
@@ -22,7 +22,7 @@ final class Link {
     /** Rounds for which a probe or a report counts. */
     private static final int FRESH_ROUNDS = 3;
 
-    /** Rounds with a witness until a port is dead. Servers notice a failed switch rounds apart. */
+    /** Rounds with an observer until a port is dead. Servers notice a failed switch rounds apart. */
     private static final int DEAD_ROUNDS = 5;
 
     /** Rounds without any probe or report, after which no other server seems to probe. */
@@ -39,7 +39,7 @@ final class Link {
         UNKNOWN,
         /** Probes have passed on this segment, and those of this server do not now. */
         SILENT,
-        /** The same, and the fault is that of this port. */
+        /** The probes of this server do not pass, and an observer shows that this port is at fault. */
         DEAD
     }
 
@@ -49,16 +49,16 @@ final class Link {
     private final Map<ServerId, Received> reports = new TreeMap<>();
 
     /** Servers that were last told that they are not heard. */
-    private final Set<ServerId> toldUnheard = new TreeSet<>();
+    private final Set<ServerId> reportedUnheard = new TreeSet<>();
 
     private long segment;
     private State state = State.UNKNOWN;
     private boolean everHeard;
     private long round;
-    private long witnessedRounds;
+    private long observedRounds;
     private long aloneRounds;
 
-    /** Rounds for which this server is no witness, because it has dropped probes. */
+    /** Rounds for which this server is no observer, because it has dropped probes. */
     private int blindRounds;
 
     void received(ServerId from, Message.LinkReport report) {
@@ -77,7 +77,7 @@ final class Link {
         round++;
         blindRounds = probe.complete() ? Math.max(0, blindRounds - 1) : FRESH_ROUNDS;
         if (!probe.complete()) {
-            heardInRound.replaceAll((server, at) -> at + 1); // What was dropped is no silence.
+            heardInRound.replaceAll((server, at) -> at + 1); // Dropped probes must not count as silence.
         }
         probe.heard().forEach(server -> heardInRound.put(server, round));
         heardInRound.values().removeIf(at -> round - at >= FRESH_ROUNDS);
@@ -87,14 +87,14 @@ final class Link {
         // A server that hears this one, and is heard by it, sends no reports.
         boolean heard =
                 anyReport(Message.LinkReport::hearsYou) || !reports.keySet().containsAll(heardInRound.keySet());
-        boolean witnessed = probe.sent() && !heard && anyReport(Message.LinkReport::hearsOthers);
-        witnessedRounds = witnessed ? witnessedRounds + 1 : 0;
+        boolean observed = probe.sent() && !heard && anyReport(Message.LinkReport::hearsOthers);
+        observedRounds = observed ? observedRounds + 1 : 0;
         aloneRounds = member && !heard && reports.isEmpty() ? aloneRounds + 1 : 0;
         if (state == State.DEAD && !heard && heardInRound.isEmpty()) {
-            return; // The loss of a witness repairs nothing.
+            return; // A port stays dead when its observer goes away.
         }
-        if (witnessed) {
-            state = witnessedRounds >= DEAD_ROUNDS ? State.DEAD : State.SILENT;
+        if (observed) {
+            state = observedRounds >= DEAD_ROUNDS ? State.DEAD : State.SILENT;
         } else if (heard || !heardInRound.isEmpty() || aloneRounds >= ALONE_ROUNDS) {
             state = State.USABLE;
         } else if (!reports.isEmpty()) {
@@ -109,7 +109,7 @@ final class Link {
     /** Returns this round's report for a server; empty while both hear each other. */
     Optional<Message.LinkReport> takeReport(ServerId to) {
         boolean hears = heardInRound.containsKey(to);
-        boolean news = hears ? toldUnheard.remove(to) : toldUnheard.add(to);
+        boolean news = hears ? reportedUnheard.remove(to) : reportedUnheard.add(to);
         Received theirs = reports.get(to);
         if (hears && !news && (theirs == null || theirs.report().hearsYou())) {
             return Optional.empty();

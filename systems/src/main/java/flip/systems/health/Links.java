@@ -77,7 +77,7 @@ public final class Links {
         return verdict(system).state() == Link.State.USABLE;
     }
 
-    /** Reasons of silent ports. A dead one is a problem of the health. */
+    /** Reasons of silent ports. A dead port is reported as a health condition instead. */
     public List<String> problems() {
         return bySystem.values().stream()
                 .filter(it -> it.state() == Link.State.SILENT)

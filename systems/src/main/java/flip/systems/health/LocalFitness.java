@@ -18,7 +18,9 @@ import java.util.stream.Stream;
  * plan.
  */
 public final class LocalFitness {
-    /** Longest time for which flapping leaves data to a server with a penalty. That may stand for a dead service. */
+    /**
+     * Longest time for which flapping leaves data to a server with a penalty. The penalty may stand for a dead service.
+     */
     private static final Duration MAX_UNSTABLE_TIME = Duration.ofMinutes(1);
 
     /** A penalty that is older than this is a lasting one. */
@@ -51,9 +53,9 @@ public final class LocalFitness {
 
     /** Place of this server in the cluster. */
     public enum Standing {
-        /** It was never up. */
+        /** The server was never up. */
         NEW,
-        /** It was up before, and is not now. */
+        /** The server was up before, and is not now. */
         RETURNING,
         UP
     }

@@ -6,7 +6,10 @@ import java.time.Duration;
 
 /** Role of this server for one system that follows a path. */
 final class LockFollower {
-    /** Least time between two claims. Each costs a view, and a program may win in a loop. */
+    /**
+     * Least time between two reports of the primary role. Each costs a view, and a program may get and lose the lock in
+     * a loop.
+     */
     private static final Duration MIN_CLAIM_INTERVAL = Duration.ofSeconds(2);
 
     /** Time that the elector has to report the lock of a path that is newly followed. */

@@ -70,7 +70,7 @@ public final class SystemHealth {
         return role;
     }
 
-    /** Why this server is a standby; empty if it is none. */
+    /** Reason why this server is a standby; empty if it is none. */
     String standbyReason() {
         return roleChecks()
                 .filter(it -> role == ServiceRole.STANDBY && !it.isPassing())
@@ -128,7 +128,7 @@ public final class SystemHealth {
         return confirmedRouting == Routing.MISSING;
     }
 
-    /** Returns whether the host or a link speaks for a move, whatever the checks say. */
+    /** Returns whether the host or a link is unfit, whatever the checks say. */
     boolean isHostFailing() {
         return host.fitness() == Fitness.UNFIT || link.fitness() == Fitness.UNFIT;
     }
@@ -172,7 +172,7 @@ public final class SystemHealth {
         return found.withGrades(found.now(), next)
                 .withFlags(routing.flags())
                 .with(Flag.RECOVERED, found.next().isBetterThan(next) && found.fitness() != Fitness.FALLING)
-                .with(Flag.CHECK_FAILS, !isHostFailing() && serviceChecks().anyMatch(CheckState::isInTrouble))
+                .with(Flag.CHECK_FAILS, !isHostFailing() && serviceChecks().anyMatch(CheckState::hasUnrecoveredFailure))
                 .with(
                         Flag.ADVISORY_PENDING,
                         found.now().isBetterThan(next)

@@ -27,14 +27,14 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Deals each group a home and its stand-ins, for a new document (docs/guides/changes.md, "What moves when"). A later
+ * Assigns each group a home and its stand-ins, for a new document (docs/guides/changes.md, "What moves when"). A later
  * document keeps every home that it can. Only the author of a document runs this.
  */
 final class Balancer {
-    /** A home and two stand-ins. So the groups of two lost servers are dealt by load. */
+    /** A home and two stand-ins. So the groups of two lost servers are spread by load. */
     private static final int PREFERENCE_LIST_SIZE = 3;
 
-    /** One group, with the servers that it was dealt so far. */
+    /** One group, with the servers that were assigned to it so far. */
     private record Slot(SystemSpec spec, DataGroup group, List<ServerId> preferenceList) {
         List<ServerId> order() {
             return group.movedTo()
@@ -79,7 +79,7 @@ final class Balancer {
         }
     }
 
-    /** Deals the groups of each system round its servers, as for a new cluster. */
+    /** Assigns the groups of each system to its servers round-robin, as for a new cluster. */
     static Balancer first(ClusterSpec file) {
         Balancer homes = new Balancer(file);
         for (Map<String, Slot> system : homes.slots.values()) {
@@ -89,37 +89,38 @@ final class Balancer {
                     homes.orderByPriority(slot, List.of());
                 } else if (slot.preferenceList.isEmpty()) {
                     slot.preferenceList.add(
-                            preferenceList.least(slot.spec.servers()).orElseThrow());
+                            preferenceList.leastLoaded(slot.spec.servers()).orElseThrow());
                     preferenceList.add(slot.preferenceList.get(0), 1);
                 }
                 homes.loads.add(slot.preferenceList.get(0), 1);
             }
         }
-        homes.dealStandIns();
+        homes.assignStandIns();
         return homes;
     }
 
     /**
-     * Deals for the document after {@code before}.
+     * Assigns the homes for the document after {@code before}.
      *
      * @param view tells where the groups are now
-     * @param evened systems whose homes are evened out
+     * @param rebalanced systems whose homes are evened out
      */
-    static Balancer after(ClusterSpec before, ClusterSpec next, View view, Predicate<String> evened) {
+    static Balancer after(ClusterSpec before, ClusterSpec next, View view, Predicate<String> rebalanced) {
         Balancer homes = new Balancer(next);
         PreviousPlacement former = new PreviousPlacement(before, view);
         homes.all().forEach(slot -> homes.keep(slot, former));
         for (Slot slot : homes.all()) {
             if (slot.preferenceList.isEmpty()) {
-                slot.preferenceList.add(homes.loads.least(slot.spec.servers()).orElseThrow());
+                slot.preferenceList.add(
+                        homes.loads.leastLoaded(slot.spec.servers()).orElseThrow());
                 homes.loads.add(slot.order().get(0), 1);
             }
         }
         homes.followShares(before);
         homes.followPriorities(before);
-        homes.evenOut((system, giver) -> evened.test(system), (system, taker) -> true);
-        homes.keepAway(former, view);
-        homes.dealStandIns();
+        homes.rebalance((system, source) -> rebalanced.test(system), (system, target) -> true);
+        homes.keepDisplacedOwners(former, view);
+        homes.assignStandIns();
         return homes;
     }
 
@@ -175,16 +176,16 @@ final class Balancer {
         };
         BiPredicate<String, ServerId> shrinks = (system, server) -> next.weight(server) < before.weight(server);
         // The fair share is what a server would have if everything were evened out.
-        List<Shift> trial = evenOut((system, giver) -> true, (system, taker) -> true);
+        List<Shift> trial = rebalance((system, source) -> true, (system, target) -> true);
         LoadCounter fair = new LoadCounter(next);
         next.configuration().roster().ids().forEach(server -> fair.add(server, loads.of(server)));
         ImmutableList.copyOf(trial).reverse().forEach(it -> shift(it.slot, it.from));
-        evenOut((system, giver) -> true, grows.and((system, taker) -> loads.of(taker) < fair.of(taker)));
-        evenOut(shrinks.and((system, giver) -> loads.of(giver) > fair.of(giver)), (system, taker) -> true);
+        rebalance((system, source) -> true, grows.and((system, target) -> loads.of(target) < fair.of(target)));
+        rebalance(shrinks.and((system, source) -> loads.of(source) > fair.of(source)), (system, target) -> true);
     }
 
     /** Shifts groups from the fullest servers to the emptiest, for as long as that helps. */
-    private List<Shift> evenOut(BiPredicate<String, ServerId> gives, BiPredicate<String, ServerId> takes) {
+    private List<Shift> rebalance(BiPredicate<String, ServerId> gives, BiPredicate<String, ServerId> takes) {
         Map<String, Map<ServerId, List<Slot>>> movable = new TreeMap<>();
         slots.keySet().forEach(system -> movable.put(system, movable(system)));
         List<Shift> shifts = new ArrayList<>();
@@ -195,16 +196,17 @@ final class Balancer {
             if (possible.isEmpty()) {
                 return shifts;
             }
-            ServerId giver =
-                    loads.most(possible.stream().map(Shift::from).toList()).orElseThrow();
-            possible.removeIf(it -> !it.from.equals(giver));
-            ServerId taker =
-                    loads.least(possible.stream().map(Shift::to).toList()).orElseThrow();
+            ServerId source = loads.mostLoaded(
+                            possible.stream().map(Shift::from).toList())
+                    .orElseThrow();
+            possible.removeIf(it -> !it.from.equals(source));
+            ServerId target =
+                    loads.leastLoaded(possible.stream().map(Shift::to).toList()).orElseThrow();
             Shift shift = possible.stream()
-                    .filter(it -> it.to.equals(taker))
+                    .filter(it -> it.to.equals(target))
                     .findFirst()
                     .orElseThrow();
-            shift(Objects.requireNonNull(movable.get(shift.slot.spec.name())), giver, taker);
+            shift(Objects.requireNonNull(movable.get(shift.slot.spec.name())), source, target);
             shifts.add(shift);
         }
     }
@@ -229,13 +231,13 @@ final class Balancer {
 
     private Optional<Shift> best(
             Map<ServerId, List<Slot>> byHome, Predicate<ServerId> gives, Predicate<ServerId> takes) {
-        Optional<ServerId> giver = loads.most(byHome.keySet().stream()
+        Optional<ServerId> source = loads.mostLoaded(byHome.keySet().stream()
                 .filter(it -> !at(byHome, it).isEmpty() && gives.test(it))
                 .toList());
-        Optional<ServerId> taker =
-                loads.least(byHome.keySet().stream().filter(takes).toList());
-        return giver.isPresent() && taker.isPresent() && loads.gain(giver.get(), taker.get()) > 0
-                ? Optional.of(new Shift(Lists.reverse(at(byHome, giver.get())).get(0), giver.get(), taker.get()))
+        Optional<ServerId> target =
+                loads.leastLoaded(byHome.keySet().stream().filter(takes).toList());
+        return source.isPresent() && target.isPresent() && loads.gain(source.get(), target.get()) > 0
+                ? Optional.of(new Shift(Lists.reverse(at(byHome, source.get())).get(0), source.get(), target.get()))
                 : Optional.empty();
     }
 
@@ -257,14 +259,14 @@ final class Balancer {
             LoadCounter own = new LoadCounter(next);
             byHome.forEach((server, groups) -> own.add(server, groups.size()));
             ImmutableList<ServerId> servers = ImmutableList.copyOf(byHome.keySet());
-            for (ServerId taker : servers) {
-                for (ServerId giver : servers.reverse()) {
-                    if (own.gain(giver, taker) == 0
-                            && priority(next, taker) < priority(next, giver)
-                            && priority(before, taker) >= priority(before, giver)) {
-                        shift(byHome, giver, taker);
-                        own.add(giver, -1);
-                        own.add(taker, 1);
+            for (ServerId target : servers) {
+                for (ServerId source : servers.reverse()) {
+                    if (own.gain(source, target) == 0
+                            && priority(next, target) < priority(next, source)
+                            && priority(before, target) >= priority(before, source)) {
+                        shift(byHome, source, target);
+                        own.add(source, -1);
+                        own.add(target, 1);
                     }
                 }
             }
@@ -272,12 +274,13 @@ final class Balancer {
     }
 
     /** A group that cannot be at home stays where it is: its holder becomes the first stand-in. */
-    private void keepAway(PreviousPlacement former, View view) {
+    private void keepDisplacedOwners(PreviousPlacement former, View view) {
         for (String system : slots.keySet()) {
             Candidates candidates =
                     new Candidates(Objects.requireNonNull(next.systems().get(system)), view);
             for (Slot slot : Objects.requireNonNull(slots.get(system)).values()) {
-                if (slot.preferenceList.stream().noneMatch(candidates.fittest(candidates.able(slot.group))::contains)) {
+                if (slot.preferenceList.stream()
+                        .noneMatch(candidates.fittest(candidates.eligible(slot.group))::contains)) {
                     former.owner(slot.spec, slot.group)
                             .filter(owner ->
                                     slot.spec.servers().contains(owner) && !slot.preferenceList.contains(owner))
@@ -288,7 +291,7 @@ final class Balancer {
     }
 
     /** Each stand-in is the server that has the least when all before it are down. */
-    private void dealStandIns() {
+    private void assignStandIns() {
         // What each server gets in addition when exactly these servers have to be passed over.
         Map<Set<ServerId>, LoadCounter> added = new LinkedHashMap<>();
         added.put(ImmutableSet.of(), loads);
@@ -318,7 +321,7 @@ final class Balancer {
         for (Set<ServerId> down : Sets.powerSet(ImmutableSet.copyOf(slot.order()))) {
             Optional.ofNullable(added.get(down)).ifPresent(parts::add);
         }
-        return loads.least(left, server -> sum(parts, server)).orElseThrow();
+        return loads.leastLoaded(left, server -> sum(parts, server)).orElseThrow();
     }
 
     private static int sum(List<LoadCounter> parts, ServerId server) {

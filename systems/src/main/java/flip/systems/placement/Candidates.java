@@ -43,8 +43,8 @@ public final class Candidates {
     /** Groups from which a server is excluded. */
     private final ImmutableSet<String> excludedGroups;
 
-    /** Result of {@link #able} for each group without an order or an exclusion of its own. */
-    private final ImmutableSet<ServerId> usuallyAble;
+    /** Result of {@link #eligible} for each group without an order or an exclusion of its own. */
+    private final ImmutableSet<ServerId> eligibleByDefault;
 
     /** Results of {@link #fittest}. Thousands of groups have the same candidates. */
     private final Map<ImmutableSet<ServerId>, ImmutableSet<ServerId>> fittestAmong = new LinkedHashMap<>();
@@ -62,7 +62,7 @@ public final class Candidates {
                 .filter(it -> it.system().equals(spec.name()))
                 .map(Exclusion::group)
                 .collect(ImmutableSet.toImmutableSet());
-        usuallyAble =
+        eligibleByDefault =
                 withoutExcluded(allowed, it -> view.conditionsOf(it).failed().contains(spec.name()));
     }
 
@@ -110,9 +110,9 @@ public final class Candidates {
      * Servers that can hold the group. Exclusions that leave nobody do not count. Orders do, unless
      * {@link #isLastResort} says otherwise.
      */
-    ImmutableSet<ServerId> able(DataGroup group) {
+    ImmutableSet<ServerId> eligible(DataGroup group) {
         return group.orders().isEmpty() && !excludedGroups.contains(group.name())
-                ? usuallyAble
+                ? eligibleByDefault
                 : withoutExcluded(
                         only(allowed, it -> !isBlocked(it, group) || isLastResort(it, group)),
                         it -> view.isExcluded(it, spec.name(), group.name()));
@@ -140,7 +140,7 @@ public final class Candidates {
                 && !Primaries.rulesOut(spec, view, owner);
     }
 
-    /** Returns those that come first by their worst grade, their present grade, and their readiness. */
+    /** Returns the servers that come first by their worst grade, their present grade, and their readiness. */
     ImmutableSet<ServerId> fittest(ImmutableSet<ServerId> servers) {
         return servers.size() <= 1
                 ? servers
@@ -197,7 +197,10 @@ public final class Candidates {
                                 .anyMatch(isOther.and(it -> worksInPlaceOf(spec, view, it, server))));
     }
 
-    /** A missing route counts only beside a server that has it. Otherwise flip may just not see how they route. */
+    /**
+     * A missing route counts only beside a server that has it. If no server has a route, flip may just be unable to see
+     * their routing.
+     */
     private static boolean worksInPlaceOf(SystemSpec spec, View view, ServerId standIn, ServerId server) {
         HealthCondition health = view.health(standIn, spec.name());
         return !health.isOutOfService()
@@ -206,7 +209,7 @@ public final class Candidates {
     }
 
     /** Returns whether a server gets the group if it is the fittest: no order, role or failure keeps it away. */
-    public static boolean isAble(SystemSpec spec, View view, ServerId server, DataGroup group) {
+    public static boolean isEligible(SystemSpec spec, View view, ServerId server, DataGroup group) {
         return group.blockingOrder(server).isEmpty()
                 && !Primaries.lacksRole(spec, view, server)
                 && !view.isExcluded(server, spec.name(), group.name());
@@ -246,7 +249,7 @@ public final class Candidates {
 
     /** Returns the fittest servers that are ready, by preference. A drill goes one step round this ring, and back. */
     private ImmutableList<ServerId> drillOrder(DataGroup group, Predicate<ServerId> isIncluded) {
-        Set<ServerId> fittest = fittest(able(group));
+        Set<ServerId> fittest = fittest(eligible(group));
         return only(
                         Placement.candidates(spec, group),
                         it -> isIncluded.test(it)

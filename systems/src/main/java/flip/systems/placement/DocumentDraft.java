@@ -63,7 +63,10 @@ public final class DocumentDraft {
         return this;
     }
 
-    /** A group is named after its first datum by default. So its orders must follow its data. */
+    /**
+     * Returns the order with the new name of its group. A group is named after its first datum by default, so a
+     * configuration can rename it.
+     */
     private Order following(Order order, ClusterSpec next) {
         SystemSpec was = file.systems().get(order.system());
         SystemSpec spec = next.systems().get(order.system());
@@ -91,7 +94,7 @@ public final class DocumentDraft {
 
     /** Adds an order, in place of an earlier one about the same thing. */
     public DocumentDraft add(Order order) {
-        whyVoid(order).ifPresent(why -> {
+        whyInvalid(order).ifPresent(why -> {
             throw new RefusedChangeException(why);
         });
         orders.removeIf(order::replaces);
@@ -133,8 +136,8 @@ public final class DocumentDraft {
         return !file.configuration().file().equals(inForce.configuration().file()) || hasOtherOrdersOrKeys();
     }
 
-    /** Reason why an order has no object; empty if it has one. */
-    private Optional<String> whyVoid(Order order) {
+    /** Reason why an order does not fit the configuration; empty if it fits. */
+    private Optional<String> whyInvalid(Order order) {
         ImmutableSortedSet<ServerId> servers = file.configuration().roster().ids();
         if (!order.server().isEmpty() && !servers.contains(new ServerId(order.server()))) {
             return Optional.of("there is no server " + order.server() + "; the servers are " + servers);
@@ -165,22 +168,22 @@ public final class DocumentDraft {
                 .findFirst();
     }
 
-    /** Deals the homes, and returns the document. */
+    /** Assigns the homes, and returns the document. */
     public ClusterSpec build(String author, String summary) {
-        removeIf(order -> whyVoid(order).isPresent());
+        removeIf(order -> whyInvalid(order).isPresent());
         Revision revision =
                 new Revision(author, summary, ImmutableList.copyOf(orders), keyIds, lostChange, formerPermits());
         long number = Math.max(
                 inForce.configuration().version() + 1,
                 file.configuration().file().version());
-        ClusterSpec undealt = Document.of(file, number, revision, (spec, group) -> List.of());
+        ClusterSpec withoutHomes = Document.of(file, number, revision, (spec, group) -> List.of());
         ClusterSpec next = Document.of(
                 file,
                 number,
                 revision,
                 isOnlyDrill()
                         ? (spec, group) -> group.preferenceList()
-                        : Balancer.after(inForce, undealt, view, failbacks)::of);
+                        : Balancer.after(inForce, withoutHomes, view, failbacks)::of);
         for (Order order : orders) {
             if (given.contains(order)) {
                 requireEffect(order, next);
@@ -205,7 +208,7 @@ public final class DocumentDraft {
         return unchanged(inForce, author, summary, inForce.revision().lostChange());
     }
 
-    /** The same, with another {@link Revision#lostChange}. */
+    /** Returns an unchanged document under the next number, with another {@link Revision#lostChange}. */
     public static ClusterSpec unchanged(ClusterSpec inForce, String author, String summary, String lostChange) {
         return with(inForce, lostChange, inForce.revision().formerPermits(), author, summary);
     }
@@ -329,7 +332,7 @@ public final class DocumentDraft {
         boolean isDeposed = !next.configuration().roster().ids().contains(leader) || isDrained(leader);
         DataGroup group = spec.groupOf(move.datum().datum()).orElseThrow();
         List<ServerId> standbys = spec.servers().stream()
-                .filter(it -> view.isAvailable(it) && Candidates.isAble(spec, view, it, group))
+                .filter(it -> view.isAvailable(it) && Candidates.isEligible(spec, view, it, group))
                 .toList();
         return isDeposed && isAnyFit(standbys, spec.name());
     }
@@ -350,7 +353,10 @@ public final class DocumentDraft {
         return later.with(PlacementRules.place(inForce, view, next, later));
     }
 
-    /** A failback forgives failures, and a drained server gives its locks up. */
+    /**
+     * Predicts a server's conditions under the new orders. A failback clears failures, and a drained server gives up
+     * its locks.
+     */
     private ServerConditions afterOrders(ServerId server, ServerConditions before) {
         return new ServerConditions(
                 ImmutableSortedMap.copyOf(Maps.transformValues(

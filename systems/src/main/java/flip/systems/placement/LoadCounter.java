@@ -28,17 +28,17 @@ final class LoadCounter {
     }
 
     /** The first of the servers that have the least after one more group. */
-    Optional<ServerId> least(Iterable<ServerId> among) {
-        return least(among, this::of);
+    Optional<ServerId> leastLoaded(Iterable<ServerId> among) {
+        return leastLoaded(among, this::of);
     }
 
-    /** The same by other numbers. */
-    Optional<ServerId> least(Iterable<ServerId> among, ToIntFunction<ServerId> load) {
+    /** The first of the servers that have the least after one more group, by the given load. */
+    Optional<ServerId> leastLoaded(Iterable<ServerId> among, ToIntFunction<ServerId> load) {
         return lowest(among, server -> load.applyAsInt(server) + 1);
     }
 
     /** The last of the servers that have the most. */
-    Optional<ServerId> most(List<ServerId> among) {
+    Optional<ServerId> mostLoaded(List<ServerId> among) {
         return lowest(Lists.reverse(among), server -> -of(server));
     }
 
@@ -58,9 +58,9 @@ final class LoadCounter {
         return Optional.of(best);
     }
 
-    /** Returns how much better one group is on the taker than on the giver, by its sign. */
-    int gain(ServerId giver, ServerId taker) {
-        return compare(of(giver), giver, of(taker) + 1, taker);
+    /** Returns how much better one group is on the target than on the source, by its sign. */
+    int gain(ServerId source, ServerId target) {
+        return compare(of(source), source, of(target) + 1, target);
     }
 
     private int compare(long count, ServerId server, long otherCount, ServerId other) {

@@ -45,7 +45,7 @@ public final class Obstacles {
                             spec,
                             group,
                             it -> owners.contains(it)
-                                    || (view.isAvailable(it) && Candidates.isAble(spec, view, it, group)));
+                                    || (view.isAvailable(it) && Candidates.isEligible(spec, view, it, group)));
                     if (!owners.contains(first)) {
                         // A failback would end the move.
                         boolean isMoved = group.movedTo().filter(first::equals).isPresent();
@@ -75,11 +75,11 @@ public final class Obstacles {
         if (!health.ready()) {
             return isHolder && remedy.isEmpty() ? health.withReady(true).withReason("") : health;
         }
-        // If no server has a route, flip may just not see how they route.
+        // If no server has a route, flip may just be unable to see their routing.
         return health.has(Flag.NO_ROUTE) ? health.withReason("") : health;
     }
 
-    /** What keeps the group away from a server, to follow "X is"; empty if no report or order does. */
+    /** Reason why a server does not get the group, as words that follow "X is"; empty if no report or order does. */
     public static Optional<String> of(SystemSpec spec, View view, ServerId server, DataGroup group) {
         if (!view.isUp(server)) {
             return view.stateOf(server).map(it -> it.state() == ServerState.State.DOWN ? "down" : "out: it has left");

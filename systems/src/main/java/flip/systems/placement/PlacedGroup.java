@@ -36,7 +36,7 @@ public record PlacedGroup(String configurationText, SystemSpec spec, DataGroup g
         return new ConfiguredDatum(configurationText, spec, datum);
     }
 
-    /** Name for people. The group of a singleton has the name of its system, which tells them nothing. */
+    /** Name for people. The group of a singleton has the name of its system, which would not identify it. */
     public String label() {
         if (spec.kind() != SystemSpec.Kind.SINGLETON) {
             return group.name();

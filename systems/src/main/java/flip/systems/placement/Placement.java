@@ -86,7 +86,10 @@ public final class Placement {
                 : ImmutableList.of(first(spec, group, allowed::contains));
     }
 
-    /** No message may stop the process, so an index beyond the document names nobody. */
+    /**
+     * Returns the servers with these indexes. An index beyond the document is ignored, because no message may stop the
+     * process.
+     */
     private ImmutableList<ServerId> servers(Set<Integer> indexes) {
         return indexes.stream()
                 .filter(it -> it < spec.servers().size())
@@ -125,8 +128,8 @@ public final class Placement {
     }
 
     /**
-     * Returns the first of the {@link #candidates} that passes a test. One must pass. It sorts nothing: there may be
-     * thousands of groups.
+     * Returns the first of the {@link #candidates} that passes a test. One must pass. The method does not sort, because
+     * there may be thousands of groups.
      */
     static ServerId first(SystemSpec spec, DataGroup group, Predicate<ServerId> test) {
         Optional<ServerId> movedTo = group.movedTo().filter(test);

@@ -59,7 +59,10 @@ public final class PlacementRules {
         candidates = new Candidates(spec, view, this::withoutEndedWaits);
     }
 
-    /** A failback counts only in this view, so it cannot wait for the servers' next reports. */
+    /**
+     * Makes a server ready if a failback or its first start ends its waits. A failback counts only in this view, so it
+     * cannot wait for the next report.
+     */
     private HealthCondition withoutEndedWaits(ServerId server, HealthCondition health) {
         if (failbacks.isWholeSystem()) {
             return health.withGrades(health.now(), health.has(Flag.RECOVERED) ? health.now() : health.next())
@@ -107,27 +110,27 @@ public final class PlacementRules {
     }
 
     private ImmutableList<ServerId> placeGroup(DataGroup group, DataGroup former, List<ServerId> owners) {
-        ImmutableSet<ServerId> able = candidates.able(group);
+        ImmutableSet<ServerId> eligible = candidates.eligible(group);
         boolean isReplicated = spec.kind() == SystemSpec.Kind.REPLICATE;
-        if (able.isEmpty()) {
+        if (eligible.isEmpty()) {
             return owners.stream()
                     .filter(it -> candidates.mayStayWithoutRole(it, group))
                     .limit(isReplicated ? owners.size() : 1)
                     .collect(ImmutableList.toImmutableList());
         }
-        return isReplicated ? replicas(able, owners) : ImmutableList.of(owner(group, former, able, owners));
+        return isReplicated ? replicas(eligible, owners) : ImmutableList.of(owner(group, former, eligible, owners));
     }
 
-    private ServerId owner(DataGroup group, DataGroup former, ImmutableSet<ServerId> able, List<ServerId> owners) {
+    private ServerId owner(DataGroup group, DataGroup former, ImmutableSet<ServerId> eligible, List<ServerId> owners) {
         Optional<ServerId> origin = endedDrill(group, former).flatMap(it -> candidates.beforeDrill(group, it));
         if (origin.isPresent()) {
             return origin.get();
         }
-        if (owners.size() != 1 || !able.contains(owners.get(0))) {
-            return Placement.first(spec, group, candidates.fittest(able)::contains); // Rule 1.
+        if (owners.size() != 1 || !eligible.contains(owners.get(0))) {
+            return Placement.first(spec, group, candidates.fittest(eligible)::contains); // Rule 1.
         }
         ServerId owner = owners.get(0);
-        ServerId first = Placement.first(spec, group, candidates.fittestBeside(able, owner)::contains);
+        ServerId first = Placement.first(spec, group, candidates.fittestBeside(eligible, owner)::contains);
         if (owner.equals(first) || (candidates.health(owner).has(Flag.HOLD_DOWN) && !isRevised)) {
             return owner;
         }
@@ -142,16 +145,16 @@ public final class PlacementRules {
     }
 
     /** A copy stays unless another server is surely better. A further server gets one as by rule 3. */
-    private ImmutableList<ServerId> replicas(ImmutableSet<ServerId> able, List<ServerId> owners) {
-        ImmutableList<ServerId> fittest = candidates.fittest(able).asList();
+    private ImmutableList<ServerId> replicas(ImmutableSet<ServerId> eligible, List<ServerId> owners) {
+        ImmutableList<ServerId> fittest = candidates.fittest(eligible).asList();
         ServerId first = fittest.get(0);
         Set<ServerId> staying = owners.stream()
-                .filter(it -> able.contains(it)
+                .filter(it -> eligible.contains(it)
                         && !isSurelyBetter(
-                                candidates.fittestBeside(able, it).asList().get(0), it))
+                                candidates.fittestBeside(eligible, it).asList().get(0), it))
                 .collect(ImmutableSet.toImmutableSet());
         Collection<ServerId> holders = staying.isEmpty() ? fittest : staying;
-        return able.stream()
+        return eligible.stream()
                 .filter(it -> holders.contains(it) || isReadyBeside(it, first))
                 .collect(ImmutableList.toImmutableList());
     }
@@ -171,7 +174,7 @@ public final class PlacementRules {
                 && !candidates.health(owner).best().isBetterThan(health.worst());
     }
 
-    /** A tie of two degraded servers moves nothing by itself. */
+    /** Returns whether a group goes home without an order. A tie between two degraded servers moves nothing. */
     private boolean isAutomatic(ServerId home) {
         return !spec.followsRole()
                 && (isFirstStart(home)
@@ -194,7 +197,7 @@ public final class PlacementRules {
                 || !group.move().map(Order::note).equals(former.move().map(Order::note))
                 || (!spec.followsRole()
                         && (isNewHome(server, group, former)
-                                || isForgiven(server, group)
+                                || isExclusionLifted(server, group)
                                 || isDrainAborted(server, former)));
     }
 
@@ -207,7 +210,10 @@ public final class PlacementRules {
                 .map(it -> new ServerId(it.server()));
     }
 
-    /** A drain that fails takes its steps back. One that succeeds leaves the server unable to hold the group. */
+    /**
+     * Returns whether the server had a step of a drain. The caller asks only for an eligible server, so that drain has
+     * failed.
+     */
     private static boolean isDrainAborted(ServerId server, DataGroup former) {
         return former.orders().stream().anyMatch(it -> it.kind() == Order.Kind.DRAIN_STEP && it.drains(server.value()));
     }
@@ -219,8 +225,11 @@ public final class PlacementRules {
                         .anyMatch(it -> !it.equals(server) && spec.servers().contains(it));
     }
 
-    /** A server ends its exclusions when it hears of a failback, so that part of the order comes a view later. */
-    private boolean isForgiven(ServerId server, DataGroup group) {
+    /**
+     * Returns whether a failback has ended the server's exclusion in this view. The server does that itself, one view
+     * after the order.
+     */
+    private boolean isExclusionLifted(ServerId server, DataGroup group) {
         return before.isExcluded(server, spec.name(), group.name())
                 && !view.isExcluded(server, spec.name(), group.name())
                 && before.stateOf(server).equals(view.stateOf(server))

@@ -142,7 +142,7 @@ public final class Plan {
      * @param foreign whether the host may have any configured data that flip did not acquire. Then those count, too,
      *     that had no owner in the former plan
      */
-    public ImmutableList<ConfiguredDatum> newOfOthers(Plan former, ServerId self, boolean foreign) {
+    public ImmutableList<ConfiguredDatum> newlyOwnedElsewhere(Plan former, ServerId self, boolean foreign) {
         return groups.values().stream()
                 .filter(placed -> placed.spec().servers().contains(self))
                 .filter(placed -> !placed.owners().isEmpty() && !placed.owners().contains(self))
@@ -180,7 +180,7 @@ public final class Plan {
         return groups.keySet().asList().indexOf(placed.name());
     }
 
-    /** Returns whether this plan has another tool or config for a held datum. */
+    /** Returns whether this plan has another resource agent or config for a held datum. */
     public boolean isOutdated(ConfiguredDatum held) {
         return configured(held.name()).filter(it -> !it.worksLike(held)).isPresent();
     }
@@ -219,12 +219,12 @@ public final class Plan {
         return ours;
     }
 
-    /** Tools of those groups. */
+    /** Resource agents of those groups. */
     public ImmutableSet<ResourceAgent> resourceAgents() {
         return resourceAgents;
     }
 
-    /** What this plan gives to this server, compared with the others. */
+    /** Share of the data that this plan gives to this server, compared with the others. */
     public Ownership ownership() {
         if (ours.isEmpty() && drained) {
             return Ownership.DRAINED;

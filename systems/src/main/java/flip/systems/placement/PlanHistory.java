@@ -101,9 +101,9 @@ public final class PlanHistory {
 
     /**
      * Returns whether the server was given no datum of the group from that epoch on. All plans since must be known, and
-     * the first must give the data to a server: until then, nobody looks whether they are on a host already.
+     * the first must give the data to a server: until then, no server checks whether they are on its host already.
      */
-    public boolean neverGave(ServerId server, PlacedGroup group, long from) {
+    public boolean neverAssigned(ServerId server, PlacedGroup group, long from) {
         return from >= first
                 && group.configuredData().stream()
                         .map(datum -> owners.getOrDefault(datum.name(), new TreeMap<>()))

@@ -51,7 +51,7 @@ final class Acquirer {
     /** Groups of this server that are not completely held. */
     private final Map<DataGroupName, PlacedGroup> missing = new TreeMap<>();
 
-    /** Since when each of them is missing, the oldest first. */
+    /** Moment since which each of those groups is missing, the oldest first. */
     private final Map<DataGroupName, Moment> missingSince = new LinkedHashMap<>();
 
     /** Missing groups that wait only for a free run. */
@@ -102,13 +102,13 @@ final class Acquirer {
     /**
      * Checks every group, and starts every {@code alive} that may start.
      *
-     * @param living false before the start sweep is over, and while this incarnation is being released; then nothing
+     * @param active false before the start sweep is over, and while this incarnation is being released; then nothing
      *     may be acquired
      */
-    void start(Moment now, MembershipSnapshot snapshot, boolean living) {
+    void start(Moment now, MembershipSnapshot snapshot, boolean active) {
         missing.clear();
         ready.clear();
-        check(now, snapshot, living, desiredState.plan().ours());
+        check(now, snapshot, active, desiredState.plan().ours());
         missingSince.keySet().retainAll(missing.keySet());
     }
 
@@ -116,18 +116,18 @@ final class Acquirer {
      * Checks only the groups that ended runs can affect, when nothing else happened. They are the groups of these data,
      * groups of other systems with the same id, and groups that had no free run.
      */
-    void startNext(Moment now, MembershipSnapshot snapshot, boolean living, Collection<DatumName> ended) {
+    void startNext(Moment now, MembershipSnapshot snapshot, boolean active, Collection<DatumName> ended) {
         check(
                 now,
                 snapshot,
-                living,
+                active,
                 ended.stream()
                         .flatMap(name -> desiredState.plan().groupsWith(name.datum()).stream())
                         .filter(placed -> placed.owners().contains(self))
                         .toList());
     }
 
-    private void check(Moment now, MembershipSnapshot snapshot, boolean living, List<PlacedGroup> concerned) {
+    private void check(Moment now, MembershipSnapshot snapshot, boolean active, List<PlacedGroup> concerned) {
         for (PlacedGroup placed : concerned) {
             ready.remove(placed.name());
             if (isAlive(placed)) {
@@ -142,21 +142,21 @@ final class Acquirer {
             return;
         }
         if (desiredState.isPlanMissing() || desiredState.isPaused() || !snapshot.isUp(self)) {
-            pendingGroups.stopWaiting(); // Such time does not count.
+            pendingGroups.stopWaiting(); // This time must not count towards handover_timeout.
             return;
         }
-        Terms terms = new Terms(
+        Context context = new Context(
                 now,
                 snapshot,
-                living && snapshot.mayHold(now, self),
+                active && snapshot.mayHold(now, self),
                 snapshot.members().get());
         for (PlacedGroup placed : concerned) {
-            if (missing.containsKey(placed.name()) && mayStart(placed, terms)) {
+            if (missing.containsKey(placed.name()) && mayStart(placed, context)) {
                 ready.put(placed.name(), placed);
             }
         }
-        // All systems, because any of them may have made room for another configuration.
-        desiredState.plan().systemNames().forEach(system -> startReady(system, terms));
+        // All systems are checked, because a run of any of them may have made room for another configuration.
+        desiredState.plan().systemNames().forEach(system -> startReady(system, context));
     }
 
     void awaitInterfaces(Set<String> systems) {
@@ -171,18 +171,18 @@ final class Acquirer {
      * Runs {@code alive} again for removed data. No {@code down} comes first, because that would end the connections of
      * clients. Without a lease, and in a pause, the data are released instead.
      */
-    void repair(Moment now, MembershipSnapshot snapshot, boolean living) {
+    void repair(Moment now, MembershipSnapshot snapshot, boolean active) {
         for (Holding holding : removed) {
             if (holding.state() == HoldingState.ALIVE) {
-                repair(now, snapshot, living, holding);
+                repair(now, snapshot, active, holding);
             }
         }
         removed.removeIf(holding -> holding.state() != HoldingState.ALIVE);
     }
 
-    private void repair(Moment now, MembershipSnapshot snapshot, boolean living, Holding holding) {
+    private void repair(Moment now, MembershipSnapshot snapshot, boolean active, Holding holding) {
         ConfiguredDatum datum = holding.configuredDatum();
-        if (!living || !snapshot.isLeased(now) || desiredState.isPaused()) {
+        if (!active || !snapshot.isLeased(now) || desiredState.isPaused()) {
             holdings.release(now, holding);
         } else if (awaitingInterface.contains(datum.name().system())) {
             // A quick reconfiguration ends no connection. After a slow one, the datum must not count as held.
@@ -191,8 +191,8 @@ final class Acquirer {
             }
         } else if (snapshot.mayHold(now, self)
                 && !desiredState.isPlanMissing()
-                && desiredState.isGivenHere(datum.name())
-                && !holdings.isNamesakeBeingReleased(datum.name())
+                && desiredState.isAssignedHere(datum.name())
+                && !holdings.isSameIdBeingReleased(datum.name())
                 && runs.isRoomFor(Verb.ALIVE, datum.spec(), holding.position())) {
             long run = runs.startAlive(
                     datum, holding.position(), snapshot.leaseUntil().since(now), actions);
@@ -201,7 +201,7 @@ final class Acquirer {
     }
 
     /** Starts the ready groups of a system, in order, as long as runs are free. */
-    private void startReady(String system, Terms terms) {
+    private void startReady(String system, Context context) {
         Iterator<PlacedGroup> groups =
                 ready.tailMap(new DataGroupName(system, "")).values().iterator();
         while (groups.hasNext()) {
@@ -213,7 +213,7 @@ final class Acquirer {
             }
             if (next(placed).map(it -> hasRoom.test(it.position())).orElse(true)) {
                 groups.remove();
-                start(placed, terms);
+                start(placed, context);
             }
         }
     }
@@ -286,16 +286,16 @@ final class Acquirer {
      * @param mayHold whether this server may acquire anything
      * @param members what the other members last said
      */
-    private record Terms(
+    private record Context(
             Moment now,
             MembershipSnapshot snapshot,
             boolean mayHold,
             ImmutableSortedMap<ServerId, MemberStatus> members) {}
 
-    private boolean mayStart(PlacedGroup placed, Terms terms) {
-        // Called in any case, because it measures the wait.
-        boolean released = isReleased(placed, terms);
-        return terms.mayHold()
+    private boolean mayStart(PlacedGroup placed, Context context) {
+        // This call comes first, because it also measures the wait.
+        boolean released = isReleased(placed, context);
+        return context.mayHold()
                 && released
                 && next(placed)
                         .filter(it -> lastWill.allows(it.resourceAgent()))
@@ -304,10 +304,10 @@ final class Acquirer {
                 && fences.allow(placed.spec())
                 && !Leadership.lacksLock(placed.spec(), desiredState.plan().view(), self)
                 && hasRole(placed.spec())
-                && isReady(placed, terms);
+                && isReady(placed, context);
     }
 
-    /** Asks the checks themselves: the view may still have a report from before a restart. */
+    /** Returns whether the local role checks pass. The view may still have a report from before a restart. */
     private boolean hasRole(SystemSpec spec) {
         return !spec.hasRoleCheck()
                 || healthReporter.fitness(spec.name()).health().role() == ServiceRole.PRIMARY;
@@ -317,17 +317,17 @@ final class Acquirer {
      * I3, R11: returns whether every server that may hold the group has released it, or the wait is over under
      * {@code freeze}.
      */
-    private boolean isReleased(PlacedGroup placed, Terms terms) {
-        ImmutableSortedSet<ServerId> awaited = releaseGate.awaited(placed, desiredState.plan(), terms.members());
+    private boolean isReleased(PlacedGroup placed, Context context) {
+        ImmutableSortedSet<ServerId> awaited = releaseGate.awaited(placed, desiredState.plan(), context.members());
         if (awaited.isEmpty()) {
             pendingGroups.find(placed.name()).ifPresent(PendingGroup::stopWaiting);
             return true;
         }
         PendingGroup pendingGroup = pendingGroups.of(placed);
-        pendingGroup.waitFor(terms.now(), awaited, terms.snapshot().isLeased(terms.now()));
-        boolean overdue = !pendingGroup.overdueAt().isAfter(terms.now());
+        pendingGroup.waitFor(context.now(), awaited, context.snapshot().isLeased(context.now()));
+        boolean overdue = !pendingGroup.overdueAt().isAfter(context.now());
         if (overdue && pendingGroup.markWarned()) {
-            actions.add(new Action.Publish(new Notice.Told(
+            actions.add(new Action.Publish(new Notice.Generic(
                             Notice.Code.HANDOVER_TIMED_OUT,
                             placed
                                     + " is acquired although "
@@ -342,10 +342,10 @@ final class Acquirer {
     }
 
     /** Returns whether the next step of the group may be acquired now. */
-    private boolean isReady(PlacedGroup placed, Terms terms) {
+    private boolean isReady(PlacedGroup placed, Context context) {
         NextStep next = next(placed).orElseThrow();
         DatumName name = next.datum().name();
-        return pendingGroups.isDue(placed, terms.now(), terms.snapshot().leaseUntil())
+        return pendingGroups.isDue(placed, context.now(), context.snapshot().leaseUntil())
                 && placed.configuredData().stream()
                         .flatMap(datum -> holdings.steps(datum.name()).stream())
                         .noneMatch(step -> blocks(step, next))
@@ -354,7 +354,7 @@ final class Acquirer {
                 && !(next.datum().spec().isGroupJob(next.position())
                         && holdings.groupJob(placed.name()).isPresent())
                 // A datum of another system may have the same id. Its down would undo this alive.
-                && !holdings.isNamesakeBeingReleased(name);
+                && !holdings.isSameIdBeingReleased(name);
     }
 
     /**
@@ -370,11 +370,11 @@ final class Acquirer {
     }
 
     /** I4: everything is checked again, because the group may have waited for a free run. */
-    private void start(PlacedGroup placed, Terms terms) {
-        if (mayStart(placed, terms)) {
+    private void start(PlacedGroup placed, Context context) {
+        if (mayStart(placed, context)) {
             NextStep next = next(placed).orElseThrow();
-            Moment leaseUntil = terms.snapshot().leaseUntil();
-            long run = runs.startAlive(next.datum(), next.position(), leaseUntil.since(terms.now()), actions);
+            Moment leaseUntil = context.snapshot().leaseUntil();
+            long run = runs.startAlive(next.datum(), next.position(), leaseUntil.since(context.now()), actions);
             holdings.startAlive(placed.name(), next.datum(), next.position(), run, leaseUntil);
         }
     }

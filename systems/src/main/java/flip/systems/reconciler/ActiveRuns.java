@@ -19,12 +19,12 @@ import java.util.TreeMap;
 
 /** Runs of scripts and drivers that have not ended. */
 final class ActiveRuns {
-    private static final int GRACES_IN_A_GUARD = 4;
+    private static final int GRACE_DIVISOR = 4;
 
     /** Longest grace period. It is enough for any script that reacts to the signal. */
     static final Duration MAX_GRACE = Duration.ofSeconds(2);
 
-    /** Shortest time for an answer. To replace a slow driver would take longer. */
+    /** Shortest time for an answer. Replacing a slow driver would take longer. */
     private static final Duration MIN_REPLY_TIMEOUT = Duration.ofMillis(100);
 
     private final ServerId self;
@@ -42,10 +42,10 @@ final class ActiveRuns {
     /** Next id. Ids begin at the moment of the node's start, so a later node never repeats one. */
     private long next;
 
-    ActiveRuns(ServerId self, DesiredState desiredState, Moment birth) {
+    ActiveRuns(ServerId self, DesiredState desiredState, Moment startedAt) {
         this.self = self;
         this.desiredState = desiredState;
-        next = birth.nanos();
+        next = startedAt.nanos();
     }
 
     /**
@@ -59,9 +59,8 @@ final class ActiveRuns {
     /** Starts {@code alive} for a step, and returns the id of the run. */
     long startAlive(ConfiguredDatum datum, int position, Duration leaseLeft, List<Action> actions) {
         Run run = newRun(Verb.ALIVE, datum, position, false);
-        if (desiredState.policy(datum)
-                == SystemSpec.NoQuorumPolicy.STOP) { // Value at this moment. The agent updates it when it starts the
-            // script.
+        if (desiredState.policy(datum) == SystemSpec.NoQuorumPolicy.STOP) {
+            // The agent updates this value when it starts the script.
             run = run.withVariable(ScriptEnvironment.LEASE_MILLIS, Long.toString(leaseLeft.toMillis()));
         }
         return start(run, position, actions);
@@ -116,7 +115,7 @@ final class ActiveRuns {
 
     /** I3: after a lease has ended, {@code alive} must end, and {@code down} after that, both within {@code guard}. */
     private Duration grace(SystemSpec.NoQuorumPolicy policy) {
-        Duration share = desiredState.plan().timing().guard().dividedBy(GRACES_IN_A_GUARD);
+        Duration share = desiredState.plan().timing().guard().dividedBy(GRACE_DIVISOR);
         return policy == SystemSpec.NoQuorumPolicy.STOP ? Comparators.min(share, MAX_GRACE) : MAX_GRACE;
     }
 

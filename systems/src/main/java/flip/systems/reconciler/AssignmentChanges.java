@@ -93,7 +93,7 @@ final class AssignmentChanges {
                 }
                 if (health.has(Flag.HOLD_DOWN) && !was.has(Flag.HOLD_DOWN)) {
                     changes.add(new Action.Publish(
-                            new Notice.Told(Notice.Code.HELD_DOWN, HoldDown.sentence(server, spec.name()))
+                            new Notice.Generic(Notice.Code.HELD_DOWN, HoldDown.sentence(server, spec.name()))
                                     .with("server", server)
                                     .with("system", spec.name())));
                 }
@@ -110,7 +110,7 @@ final class AssignmentChanges {
     private static Notice fitness(ServerId server, String system, HealthCondition health, Plan plan) {
         boolean unfit = health.fitness() == Fitness.UNFIT;
         String sentence = health.sentence(server, system) + (unfit ? stays(server, system, plan) : "");
-        return new Notice.Told(unfit ? Notice.Code.SERVER_UNFIT : Notice.Code.SERVER_FIT, sentence)
+        return new Notice.Generic(unfit ? Notice.Code.SERVER_UNFIT : Notice.Code.SERVER_FIT, sentence)
                 .with("server", server)
                 .with("system", system)
                 .with("fitness", health.word())
@@ -120,13 +120,13 @@ final class AssignmentChanges {
     private static Notice fenceEnded(ServerId by, Fence fence) {
         String sentence = "%s says that %s need not wait for a fence of %s any more"
                 .formatted(by, fence.system(), fence.server());
-        return new Notice.Told(Notice.Code.FENCE_ENDED, sentence)
+        return new Notice.Generic(Notice.Code.FENCE_ENDED, sentence)
                 .with("server", fence.server())
                 .with("system", fence.system())
                 .with("by", by);
     }
 
-    /** Why a group moves, as a part of a sentence; empty for the first plan. */
+    /** Reason why a group moves, as a part of a sentence; empty for the first plan. */
     private static String cause(Plan before, Plan after, PlacedGroup placed, List<ServerId> previous) {
         if (!before.view().isFormed()) {
             return "";
@@ -145,7 +145,7 @@ final class AssignmentChanges {
                 && placed.owners().size() == 1
                 && placed.spec().servers().contains(previous.get(0))
                 && after.view().isAvailable(previous.get(0))
-                && Candidates.isAble(placed.spec(), after.view(), previous.get(0), placed.group());
+                && Candidates.isEligible(placed.spec(), after.view(), previous.get(0), placed.group());
         boolean goesHome = isVoluntary
                 && !Candidates.health(
                                 placed.spec(), after.view(), placed.owners().get(0))
@@ -169,7 +169,7 @@ final class AssignmentChanges {
                 .map(why -> why + rule)
                 .orElseGet(() -> isRevised(before, after)
                         ? order(before, after, placed)
-                        : "the share of missing servers is dealt anew");
+                        : "the share of missing servers is redistributed");
     }
 
     /** Names the order of a new document that has moved a group. */

@@ -22,7 +22,7 @@ public final class ConflictResolver {
     static final Duration REPORT_PERIOD = Duration.ofSeconds(10);
 
     /**
-     * Most notices in that time about data that stay. A stranger who claims a thousand addresses would otherwise push
+     * Most notices in that time about data that stay. An attacker who claims a thousand addresses would otherwise push
      * all other events out of the history within a minute.
      */
     static final int MAX_NOTICES = 10;
@@ -34,9 +34,9 @@ public final class ConflictResolver {
     private final Map<DatumName, LastNotice> lastNotices = new TreeMap<>();
     private long count;
     private Moment sweepAt = Moment.NEVER;
-    private int toldSinceSweep;
+    private int noticesSinceSweep;
 
-    /** What this server does about a conflict. */
+    /** Reaction of this server to a conflict. */
     private enum Outcome {
         RELEASED("there is no lease here, so it is released"),
         IGNORED("nothing is done about it"),
@@ -71,8 +71,8 @@ public final class ConflictResolver {
     /** Other hosts that lately claimed a datum which stays here, by the datum. */
     public ImmutableSortedMap<DatumName, String> rivals(Moment now) {
         ImmutableSortedMap.Builder<DatumName, String> rivals = ImmutableSortedMap.naturalOrder();
-        lastNotices.forEach((name, told) -> told.rival()
-                .filter(rival -> !told.at().plus(NOTICE_RETENTION).isBefore(now))
+        lastNotices.forEach((name, notice) -> notice.rival()
+                .filter(rival -> !notice.at().plus(NOTICE_RETENTION).isBefore(now))
                 .ifPresent(rival -> rivals.put(name, rival)));
         return rivals.buildOrThrow();
     }
@@ -105,14 +105,13 @@ public final class ConflictResolver {
      */
     private void report(Moment now, DatumName name, String rival, Outcome outcome) {
         boolean stays = outcome != Outcome.RELEASED;
-        // A stranger can claim thousands of addresses a second, so not every claim looks at all
-        // notices.
+        // An attacker can claim thousands of addresses a second, so old notices are removed only once in a period.
         if (sweepAt.isBefore(now)) {
             lastNotices
                     .values()
                     .removeIf(line -> line.at().plus(NOTICE_RETENTION).isBefore(now));
             sweepAt = now.plus(REPORT_PERIOD);
-            toldSinceSweep = 0;
+            noticesSinceSweep = 0;
         }
         Optional<LastNotice> same = Optional.ofNullable(lastNotices.get(name))
                 .filter(last -> !last.at().plus(NOTICE_RETENTION).isBefore(now))
@@ -124,11 +123,11 @@ public final class ConflictResolver {
         }
         Optional<String> lasting = Optional.of(rival).filter(it -> stays);
         lastNotices.put(name, new LastNotice(outcome, lasting, now, 0));
-        if (stays && ++toldSinceSweep > MAX_NOTICES) {
+        if (stays && ++noticesSinceSweep > MAX_NOTICES) {
             return; // The status still names the rival.
         }
         long repeats = same.map(LastNotice::repeats).orElse(0L);
-        actions.add(new Action.Publish(new Notice.Told(
+        actions.add(new Action.Publish(new Notice.Generic(
                         Notice.Code.DATUM_CONTESTED,
                         name
                                 + " is claimed by another host, "

@@ -41,17 +41,17 @@ public final class DesiredState {
     List<Action> planned(Plan next) {
         Plan before = plan;
         plan = next;
-        // Only a server that loses a group has something to release. For a datum that is new in the
-        // configuration, its owner waits for all the same (R11).
+        // Only a server that loses a group has something to release. The owner of a datum that is new in the
+        // configuration waits for every server (R11).
         news |= !before.view().configVersion().equals(next.view().configVersion())
                 || before.ours().stream()
                         .anyMatch(placed ->
-                                !isGivenHere(placed.configuredData().get(0).name()));
+                                !isAssignedHere(placed.configuredData().get(0).name()));
         history.add(plan);
         return AssignmentChanges.between(before, plan);
     }
 
-    /** Returns whether others may wait for this server, for the last time. */
+    /** Returns whether other servers may wait for this one to settle, and clears that flag. */
     boolean takeNews() {
         boolean taken = news;
         news = false;
@@ -92,13 +92,13 @@ public final class DesiredState {
     }
 
     /** Returns whether the plan gives the datum to this server. */
-    public boolean isGivenHere(DatumName name) {
+    public boolean isAssignedHere(DatumName name) {
         return plan.owners(name).contains(self);
     }
 
     /** Returns whether the plan in force gives the datum to other servers only. */
-    public boolean isOfAnother(DatumName name) {
-        return view.isFormed() && !isPlanMissing() && !plan.owners(name).isEmpty() && !isGivenHere(name);
+    public boolean isOwnedElsewhere(DatumName name) {
+        return view.isFormed() && !isPlanMissing() && !plan.owners(name).isEmpty() && !isAssignedHere(name);
     }
 
     /** Policy of the datum's system for a server without a lease. */
@@ -111,7 +111,7 @@ public final class DesiredState {
         return plan.find(configuredDatum.name()).map(PlacedGroup::spec).orElse(configuredDatum.spec());
     }
 
-    /** Returns whether the datum was acquired with another tool or config than the one in force. */
+    /** Returns whether the datum was acquired with another resource agent or config than the one in force. */
     public boolean isOutdated(ConfiguredDatum held) {
         return plan.isOutdated(held);
     }

@@ -16,8 +16,8 @@ import java.time.Duration;
 public record DriverLease(Moment until, boolean own, Moment ownFrom) {
     /**
      * Computes the lease at one moment. Under {@code freeze} a server keeps its data without a quorum's lease. So its
-     * agent goes on alone shortly before that lease ends. It does not begin earlier, because an agent that hangs is
-     * replaced soon after its lease ends.
+     * agent starts to extend the driver's lease by itself, shortly before that lease ends. It does not start earlier,
+     * because an agent that hangs is replaced soon after its lease ends.
      *
      * @param quorumLease end of the lease that a quorum granted
      */
@@ -45,8 +45,8 @@ public record DriverLease(Moment until, boolean own, Moment ownFrom) {
     }
 
     /**
-     * Time by which it may outlast the quorum's lease: half of the guard, less the clock drift. The others acquire
-     * nothing before the guard is over. The other half is for the release.
+     * Time by which the driver's lease may outlast the quorum's lease: half of the guard, less the clock drift. The
+     * others acquire nothing before the guard is over. The other half is for the release.
      */
     private static Duration excess(Timing timing) {
         long driftNanos = 2 * timing.pingTimeout().toNanos() / Timing.DRIFT_DIVISOR;

@@ -82,7 +82,7 @@ public final class Fences {
                         .anyMatch(by -> view.conditionsOf(by).fenced().contains(fence))) {
             ended.add(fence);
         } else if (!until.isAfter(now) && ended.add(fence)) {
-            actions.add(new Action.Publish(new Notice.Told(
+            actions.add(new Action.Publish(new Notice.Generic(
                             Notice.Code.FENCE_TIMED_OUT,
                             "the fence of "
                                     + fence.server()
@@ -108,8 +108,8 @@ public final class Fences {
     }
 
     /**
-     * A server that speaks as a newer incarnation has proven that it let go. That is reported like any end of a fence,
-     * because the next owner may not have heard it (I6).
+     * A server that speaks as a newer incarnation has proven that it holds nothing. That is reported like any end of a
+     * fence, because the next owner may not have heard it (I6).
      */
     private static boolean hasReturned(Fence fence, MembershipSnapshot snapshot) {
         MemberStatus member = snapshot.members().get().get(fence.server());

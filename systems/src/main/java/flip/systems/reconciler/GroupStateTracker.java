@@ -86,7 +86,7 @@ public final class GroupStateTracker {
             if (present.filter(this::isOurs).isEmpty()) {
                 removed.add(tracked);
             } else if (hasHook(present.get())) {
-                // Of two groups that were joined, the state of the owner is the one that can still end.
+                // When two groups are merged, an OWNER state is kept, because its hook must still hear of the end.
                 groups.merge(present.get().name(), tracked, (one, other) -> isOwner(other) ? other : one);
             }
         }

@@ -93,7 +93,7 @@ final class HealthReporter {
     private Optional<HoldDown.OwnerChange> change(Plan before, View view, PlacedGroup placed) {
         SystemSpec spec = placed.spec();
         Predicate<ServerId> failsCheck = it -> view.isAvailable(it)
-                && Candidates.isAble(spec, view, it, placed.group())
+                && Candidates.isEligible(spec, view, it, placed.group())
                 && hasFailed(Candidates.health(spec, before.view(), it), Candidates.health(spec, view, it));
         return Optional.ofNullable(before.groups().get(placed.name()))
                 .map(PlacedGroup::owners)
@@ -104,13 +104,16 @@ final class HealthReporter {
                         placed.owners().contains(desiredState.self())));
     }
 
-    /** An owner with a lasting minor failure is not chased away. It only gives way to a server that has recovered. */
+    /**
+     * Returns whether a check has just failed. A lasting minor failure does not count: its server only gives way to one
+     * that has recovered.
+     */
     private static boolean hasFailed(HealthCondition was, HealthCondition health) {
         return health.has(Flag.CHECK_FAILS)
                 && (health.isOutOfService() || was.best().isBetterThan(health.best()));
     }
 
-    /** Makes the reports anew. Returns when that is due again. */
+    /** Recomputes the reports. Returns when that is due again. */
     Moment update(Moment now, boolean isUp, Links links) {
         isNeeded &= !isUp;
         matureAt = isNeeded ? Moment.NEVER : matureAt;

@@ -66,7 +66,7 @@ public final class Holding {
     private boolean repairing;
 
     /** Whether a plan has given the datum to another server since its {@code alive}. */
-    private boolean givenAway;
+    private boolean reassigned;
 
     private int aliveFailures;
     private int downFailures;
@@ -181,18 +181,18 @@ public final class Holding {
         variants.clear();
         variants.add(configuredDatum);
         repairing = false;
-        givenAway = false;
+        reassigned = false;
         state = HoldingState.ACQUIRING;
         leasedUntil = leaseUntil;
         started(run);
     }
 
-    void markGivenAway() {
-        givenAway = true;
+    void markReassigned() {
+        reassigned = true;
     }
 
-    boolean wasGivenAway() {
-        return givenAway;
+    boolean wasReassigned() {
+        return reassigned;
     }
 
     /** Notes the start of another {@code alive} for a held datum. */
@@ -255,7 +255,7 @@ public final class Holding {
         return !isAcquiredHere() && downFailures > 0;
     }
 
-    /** Notes that the release has become urgent. It does not wait for its next retry, this once. */
+    /** Notes that the release has become urgent, so that its next retry is due at once. */
     void hurry(Moment now) {
         urgentSinceStart = running;
         dueAt = Moment.earlier(dueAt, now);

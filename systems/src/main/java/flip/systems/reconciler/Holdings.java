@@ -56,7 +56,7 @@ public final class Holdings {
     /** Configurations under which held data may have been acquired. */
     private final Multiset<String> configurationTexts = LinkedHashMultiset.create();
 
-    /** Tools of the held data. */
+    /** Resource agents of the held data. */
     private final Multiset<ResourceAgent> resourceAgents = LinkedHashMultiset.create();
 
     /** Set until this server has settled while it was up: its host may have foreign data. */
@@ -74,13 +74,13 @@ public final class Holdings {
 
     /** Adds a datum that somebody else may have put on this host, and that must be released. */
     void sweepForeign(ConfiguredDatum configuredDatum) {
-        // Without room, a later look at the host finds it.
+        // If the state has no room for another configuration, a later scan of the host finds the datum again.
         if (!isHeld(configuredDatum.name())
                 && configurationTexts.elementSet().size() < PossibleHoldings.MAX_PARTS - 2) {
             for (int position = 0; position < configuredDatum.spec().steps().size(); position++) {
                 Holding holding = findOrAdd(configuredDatum, position);
                 holding.found(configuredDatum);
-                count(holding);
+                index(holding);
             }
         }
     }
@@ -101,9 +101,9 @@ public final class Holdings {
             if (variants.stream().noneMatch(variant -> variant.releasesLike(configuredDatum))) {
                 variants.add(configuredDatum);
                 Holding holding = Holding.leftBehind(variants, position);
-                uncount(known);
+                unindex(known);
                 steps(known.name()).set(position, holding);
-                count(holding);
+                index(holding);
             }
         }
     }
@@ -121,38 +121,38 @@ public final class Holdings {
     /** Notes the start of {@code alive}, under a lease until that moment. */
     void startAlive(DataGroupName group, ConfiguredDatum configuredDatum, int position, long run, Moment leaseUntil) {
         Holding holding = findOrAdd(configuredDatum, position);
-        uncount(holding);
+        unindex(holding);
         holding.setGroup(group);
         holding.startAlive(configuredDatum, run, leaseUntil);
-        count(holding);
+        index(holding);
     }
 
     /** Notes the start of another {@code alive} for a held datum. */
     void startRepair(Holding holding, long run, Moment leaseUntil) {
-        uncount(holding);
+        unindex(holding);
         holding.startRepair(run, leaseUntil);
-        count(holding);
+        index(holding);
     }
 
     /** Makes the release of a datum due. */
     void release(Moment now, Holding holding) {
-        uncount(holding);
+        unindex(holding);
         holding.release(now);
-        count(holding);
+        index(holding);
     }
 
     /** Notes the start of {@code down}. */
     void startDown(Holding holding, long run) {
-        uncount(holding);
+        unindex(holding);
         holding.startDown(run);
-        count(holding);
+        index(holding);
     }
 
     /** Takes the outcome of a run. */
     Holding.RunResult ended(Moment now, Holding holding, Verb verb, RunOutcome runOutcome) {
-        uncount(holding);
+        unindex(holding);
         Holding.RunResult result = holding.ended(now, verb, runOutcome);
-        count(holding);
+        index(holding);
         return result;
     }
 
@@ -174,9 +174,9 @@ public final class Holdings {
         }
         for (Holding holding : all()) {
             if (holding.variants().stream().noneMatch(it -> kept.contains(it.configurationText()))) {
-                uncount(holding);
+                unindex(holding);
                 plan.configured(holding.name()).ifPresent(holding::configured);
-                count(holding);
+                index(holding);
             }
             if (!holding.isGroupJob()) {
                 plan.find(holding.name()).map(PlacedGroup::name).ifPresent(holding::setGroup);
@@ -200,9 +200,9 @@ public final class Holdings {
         for (Holding job : List.copyOf(groupJobs.values())) {
             DataGroupName name = newNames.get(job.group());
             if (name != null && !groupJobs.containsKey(name)) {
-                uncount(job);
+                unindex(job);
                 job.setGroup(name);
-                count(job);
+                index(job);
             }
         }
     }
@@ -219,7 +219,7 @@ public final class Holdings {
         holdings.remove(name);
     }
 
-    private void count(Holding holding) {
+    private void index(Holding holding) {
         if (holding.isHeld()) {
             holding.variants().forEach(variant -> configurationTexts.add(variant.configurationText()));
             holding.variants()
@@ -234,7 +234,7 @@ public final class Holdings {
         }
     }
 
-    private void uncount(Holding holding) {
+    private void unindex(Holding holding) {
         if (holding.isHeld()) {
             holding.variants().forEach(variant -> configurationTexts.remove(variant.configurationText()));
             holding.variants().forEach(variant -> variant.spec().steps().forEach(resourceAgents::remove));
@@ -246,7 +246,7 @@ public final class Holdings {
         }
     }
 
-    // Questions.
+    // Queries.
 
     /** The steps of a datum that have begun here, by position. */
     List<Holding> steps(DatumName name) {
@@ -375,8 +375,8 @@ public final class Holdings {
     }
 
     /**
-     * Returns whether all that is held should be released, and each {@code down} has failed. Data with a fence never
-     * count so: a new incarnation would call that off.
+     * Returns whether all that is held should be released, and each {@code down} has failed. The result is false for
+     * data with a fence, because a new incarnation would cancel the fence.
      */
     boolean isEachReleaseFailing() {
         return all().stream()
@@ -408,13 +408,13 @@ public final class Holdings {
         return !toBeReleased.isEmpty();
     }
 
-    /** Tools of the held data. */
+    /** Resource agents of the held data. */
     Set<ResourceAgent> resourceAgents() {
         return resourceAgents.elementSet();
     }
 
     /** Returns whether a datum with the same id, of another system, is being released here. */
-    boolean isNamesakeBeingReleased(DatumName name) {
+    boolean isSameIdBeingReleased(DatumName name) {
         return idsToBeReleased.count(name.datum())
                 > steps(name).stream().filter(toBeReleased::contains).count();
     }

@@ -26,7 +26,7 @@ import java.util.TreeSet;
  */
 public final class HoldingsRecorder {
     private final ServerId self;
-    private final ClusterSpecCache catalogCache;
+    private final ClusterSpecCache specCache;
     private final Holdings holdings;
     private final Rollbacks rollbacks;
 
@@ -37,9 +37,9 @@ public final class HoldingsRecorder {
     private Optional<PersistentState> last = Optional.empty();
     private Optional<Plan> durable = Optional.empty();
 
-    public HoldingsRecorder(ServerId self, ClusterSpecCache catalogCache, Holdings holdings, Rollbacks rollbacks) {
+    public HoldingsRecorder(ServerId self, ClusterSpecCache specCache, Holdings holdings, Rollbacks rollbacks) {
         this.self = self;
-        this.catalogCache = catalogCache;
+        this.specCache = specCache;
         this.holdings = holdings;
         this.rollbacks = rollbacks;
     }
@@ -85,11 +85,11 @@ public final class HoldingsRecorder {
         if (!view.isFormed() || latest.filter(plan -> plan.view().equals(view)).isPresent()) {
             return view.isFormed() ? latest : Optional.empty();
         }
-        return catalogCache
+        return specCache
                 .inForce(view)
                 .or(() -> Optional.of(persistentState.configurationText())
                         .filter(text -> !text.isEmpty())
-                        .map(catalogCache::read)
+                        .map(specCache::read)
                         .filter(clusterSpec -> ClusterSpecCache.isOf(view, clusterSpec)))
                 .map(clusterSpec -> new Plan(clusterSpec, view, self));
     }

@@ -19,7 +19,7 @@ import java.util.function.LongPredicate;
  */
 public final class LastWillTracker {
     /** Next step. */
-    public enum Step {
+    public enum NextAction {
         NOTHING,
         /** Hand over a new last will. */
         HAND_OVER,
@@ -62,14 +62,14 @@ public final class LastWillTracker {
      */
     boolean ended(String driver) {
         ready.remove(driver);
-        boolean spent = isWith(driver);
-        if (spent) {
+        boolean mayHaveSent = isWith(driver);
+        if (mayHaveSent) {
             clear();
         }
-        return spent;
+        return mayHaveSent;
     }
 
-    /** R19: notes that a run of this tool has failed. */
+    /** R19: notes that a run of this resource agent has failed. */
     void failed(ResourceAgent resourceAgent) {
         if (resourceAgent instanceof ResourceAgent.Driver driver && isWith(driver.named())) {
             uncertain = true;
@@ -99,8 +99,8 @@ public final class LastWillTracker {
     // Decisions.
 
     /**
-     * R18: returns whether this tool may acquire data now. While a driver has the last will, only that driver may. A
-     * driver that was asked to give it back must answer first: it may be exiting.
+     * R18: returns whether this resource agent may acquire data now. While a driver has the last will, only that driver
+     * may. A driver that was asked to give it back must answer first: it may be exiting.
      */
     boolean allows(ResourceAgent resourceAgent) {
         return holder.isEmpty()
@@ -110,26 +110,26 @@ public final class LastWillTracker {
     /**
      * Next step at this moment.
      *
-     * @param held tools of everything that is held, or planned for this server
-     * @param whole whether data are held, and none of them is being released. The next process of a driver does not
+     * @param held resource agents of everything that is held, or planned for this server
+     * @param isStable whether data are held, and none of them is being released. The next process of a driver does not
      *     know what an earlier one left.
      * @param present epoch of the installed view
      * @param isOld whether a message with that number would soon be refused as a replay
      */
-    Step due(Moment now, Set<ResourceAgent> held, boolean whole, long present, LongPredicate isOld) {
+    NextAction due(Moment now, Set<ResourceAgent> held, boolean isStable, long present, LongPredicate isOld) {
         Optional<String> one = commonDriver(held);
         if (holder.isPresent()) {
             if (takingBack) {
-                return Step.NOTHING;
+                return NextAction.NOTHING;
             }
             if (uncertain || !one.equals(holder)) {
-                return Step.TAKE_BACK;
+                return NextAction.TAKE_BACK;
             }
             return renewAt.isAfter(now) && epoch.equals(OptionalLong.of(present)) && !isOld.test(sequenceNumber)
-                    ? Step.NOTHING
-                    : Step.HAND_OVER;
+                    ? NextAction.NOTHING
+                    : NextAction.HAND_OVER;
         }
-        return whole && one.isPresent() ? Step.HAND_OVER : Step.NOTHING;
+        return isStable && one.isPresent() ? NextAction.HAND_OVER : NextAction.NOTHING;
     }
 
     /** Driver that holds everything, if there is one. */
@@ -160,10 +160,10 @@ public final class LastWillTracker {
             holder = commonDriver(held);
         }
         if (holder.isPresent()) {
-            // A new view may come before the first word of a restarted server, which a will must
-            // echo.
-            boolean calm = epoch.equals(OptionalLong.of(present)) && !messages.isEmpty();
-            renewAt = now.plus(lease.multipliedBy(calm ? PERIOD_LEASES : 1));
+            // A will must echo a message of each receiver. A restarted server may not have sent one yet, so the will is
+            // renewed soon after a new view.
+            boolean isUnchanged = epoch.equals(OptionalLong.of(present)) && !messages.isEmpty();
+            renewAt = now.plus(lease.multipliedBy(isUnchanged ? PERIOD_LEASES : 1));
             epoch = OptionalLong.of(present);
         }
         sequenceNumber = messages.values().stream()

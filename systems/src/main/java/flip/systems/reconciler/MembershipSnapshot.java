@@ -45,7 +45,10 @@ public record MembershipSnapshot(
         return new Rights(isLeased(now), proposedDown, incarnation, knownEpoch);
     }
 
-    /** Compares after each event. The generated equals of a record would cost several times as much. */
+    /**
+     * Returns whether these facts still hold. It runs after each event. The generated equals of a record would cost
+     * several times as much.
+     */
     boolean has(Moment now, Rights rights) {
         return rights.leased() == isLeased(now)
                 && rights.proposedDown() == proposedDown

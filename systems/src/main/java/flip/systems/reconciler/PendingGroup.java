@@ -68,7 +68,7 @@ final class PendingGroup {
                 : blockedSince.plus(placed.spec().handoverTimeout());
     }
 
-    /** Sets the mark that a warning was given. Returns whether it is the first one in this wait. */
+    /** Notes that a warning was given. Returns whether it is the first one in this wait. */
     boolean markWarned() {
         boolean first = !warned;
         warned = true;
@@ -109,7 +109,7 @@ final class PendingGroup {
 
     /**
      * Notes that a lease until that moment was too short for {@code alive}. That is no failure, and the next lease
-     * allows another try. With the same lease, it could go on in circles.
+     * allows another try. A retry under the same lease could fail in a loop.
      */
     void unleased(Moment leaseUntil) {
         unleasedUntil = Moment.later(unleasedUntil, leaseUntil);

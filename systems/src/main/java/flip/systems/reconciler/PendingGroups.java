@@ -71,7 +71,7 @@ public final class PendingGroups {
         pendingGroups.remove(placed.name());
     }
 
-    /** Gives this server a new chance at all groups of a system. */
+    /** Clears the failures of all groups of a system, so that this server tries them again. */
     void forgetFailures(String system) {
         pendingGroups.keySet().removeIf(name -> name.system().equals(system));
     }
@@ -144,7 +144,7 @@ public final class PendingGroups {
                 .collect(ImmutableSet.toImmutableSet());
     }
 
-    /** The same, for each group. */
+    /** Servers that must release each group before this one acquires it. */
     public ImmutableMap<DataGroupName, ImmutableSortedSet<ServerId>> awaitedByGroup() {
         return ImmutableMap.copyOf(Maps.transformValues(pendingGroups, PendingGroup::awaited));
     }

@@ -61,7 +61,7 @@ public final class Reconciler {
     private final GroupStateTracker states;
     private final List<Action> actions = new ArrayList<>();
 
-    /** Tools of everything that is held, or planned for this server, at the last reconciliation. */
+    /** Resource agents of everything that is held, or planned for this server, at the last reconciliation. */
     private ImmutableSet<ResourceAgent> resourceAgents = ImmutableSet.of();
 
     private Action.Exclude requested = new Action.Exclude(ImmutableList.of(), ServerConditions.NONE);
@@ -130,7 +130,8 @@ public final class Reconciler {
     public void planned(Moment now, Plan plan) {
         boolean foreign = holdings.isForeignPossible();
         if (foreign || desiredState.plan().view().isFormed()) {
-            plan.newOfOthers(desiredState.plan(), desiredState.self(), foreign).forEach(holdings::sweepForeign);
+            plan.newlyOwnedElsewhere(desiredState.plan(), desiredState.self(), foreign)
+                    .forEach(holdings::sweepForeign);
         }
         Plan before = desiredState.plan();
         for (String system : plan.systemNames()) {
@@ -151,7 +152,7 @@ public final class Reconciler {
         rollbacks.planned(before, plan);
         releaser.planned(before, plan);
         states.planned();
-        tellFormerOwners();
+        pingFormerOwners();
         trigger.change();
     }
 
@@ -241,8 +242,8 @@ public final class Reconciler {
 
     /** Releases a datum that somebody else put on this host, if it belongs to another server. */
     void found(DatumName name) {
-        if (desiredState.isOfAnother(name) && !holdings.isHeld(name)) {
-            publish(new Notice.Told(
+        if (desiredState.isOwnedElsewhere(name) && !holdings.isHeld(name)) {
+            publish(new Notice.Generic(
                             Notice.Code.DATUM_MISPLACED, name + " belongs to another server: it is released here")
                     .with("system", name.system())
                     .with("datum", name.datum()));
@@ -294,8 +295,8 @@ public final class Reconciler {
         return lastWill.ended(driver);
     }
 
-    /** Has the awaited servers pinged again: they keep their data until they hear that this server is ready. */
-    private void tellFormerOwners() {
+    /** Pings the awaited servers again, because they keep their data until they hear that this server is ready. */
+    private void pingFormerOwners() {
         actions.add(new Action.Await(ImmutableSet.of()));
     }
 
@@ -320,7 +321,7 @@ public final class Reconciler {
                 actions.add(new Action.Settle(settlement.epoch(), desiredState.takeNews()));
             }
             settlement.progress(now, snapshot).map(Action.ReportProgress::new).ifPresent(actions::add);
-            boolean up = isLiving(snapshot) && snapshot.isUp(desiredState.self());
+            boolean up = isActive(snapshot) && snapshot.isUp(desiredState.self());
             Moment wakeAt = leaving ? Moment.FOREVER : healthReporter.update(now, up, links);
             requestExclusions(now);
             wakeAt = Moment.earlier(wakeAt, states.update(now, up && snapshot.isLeased(now), swept, leaving || ending));
@@ -351,17 +352,17 @@ public final class Reconciler {
             releaser.hurry(now);
         } else if (!trigger.wasLeased() && snapshot.isLeased(now)) {
             pendingGroups.restartWaiting(now);
-            tellFormerOwners();
+            pingFormerOwners();
         }
-        acquirer.repair(now, snapshot, isLiving(snapshot));
+        acquirer.repair(now, snapshot, isActive(snapshot));
         releaser.start(now, snapshot, releasingAll, leaving);
         if (all) {
             fences.update(now, desiredState.plan(), snapshot);
-            acquirer.start(now, snapshot, isLiving(snapshot));
+            acquirer.start(now, snapshot, isActive(snapshot));
             actions.add(new Action.Await(pendingGroups.awaited()));
             holdings.all().forEach(holding -> forgetOldFailure(now, holding.name()));
         } else {
-            acquirer.startNext(now, snapshot, isLiving(snapshot), ended);
+            acquirer.startNext(now, snapshot, isActive(snapshot), ended);
             ended.forEach(name -> forgetOldFailure(now, name));
         }
     }
@@ -377,13 +378,13 @@ public final class Reconciler {
                         ImmutableSortedSet.copyOf(fences.reported())));
         if (!request.equals(requested)) {
             requested = request;
-            // Before the next incarnation begins, which must know its exclusions.
+            // The request goes before ReportReleased, because the next incarnation must know its exclusions.
             int released = actions.indexOf(new Action.ReportReleased());
             actions.add(released < 0 ? actions.size() : released, request);
         }
     }
 
-    private boolean isLiving(MembershipSnapshot snapshot) {
+    private boolean isActive(MembershipSnapshot snapshot) {
         return swept && !releasingAll && !leaving && snapshot.incarnation().number() > endedIncarnation;
     }
 
@@ -396,7 +397,7 @@ public final class Reconciler {
 
     private boolean isToBeTriedAgain(Moment now, DatumName name) {
         return holdings.state(name) == HoldingState.FAILED
-                && (desiredState.isGivenHere(name)
+                && (desiredState.isAssignedHere(name)
                         || desiredState
                                 .plan()
                                 .find(name)
@@ -439,7 +440,7 @@ public final class Reconciler {
         return acquirer.missingFor(now, OUTAGE_GRACE);
     }
 
-    /** The same, for the other servers. */
+    /** The {@link #overdue} groups, as a header reports them. */
     public OverdueGroups overdueGroups(Moment now) {
         if (!isDataMissing()) {
             return OverdueGroups.NONE;
@@ -460,26 +461,26 @@ public final class Reconciler {
         return lastWill;
     }
 
-    /** Tools of everything that is held, or planned for this server. */
+    /** Resource agents of everything that is held, or planned for this server. */
     public Set<ResourceAgent> resourceAgents() {
         return resourceAgents;
     }
 
     /** Next step for the last will. */
-    public LastWillTracker.Step lastWillDue(Moment now, LongPredicate isOld) {
+    public LastWillTracker.NextAction lastWillDue(Moment now, LongPredicate isOld) {
         if (lastWill.isIdle()) {
-            return LastWillTracker.Step.NOTHING;
+            return LastWillTracker.NextAction.NOTHING;
         }
-        boolean whole = holdings.isAnythingHeld()
+        boolean isStable = holdings.isAnythingHeld()
                 && !holdings.isAnythingToBeReleased()
                 && !releasingAll
                 && !desiredState.isPlanMissing();
         // Without data, a last will could only end a driver, and an incarnation.
         Set<ResourceAgent> held = holdings.isAnythingHeld() ? resourceAgents() : ImmutableSet.of();
-        return lastWill.due(now, held, whole, desiredState.view().epoch(), isOld);
+        return lastWill.due(now, held, isStable, desiredState.view().epoch(), isOld);
     }
 
-    // Questions from outside.
+    // Queries.
 
     /** Moment at which {@link #reconcile} is due, in addition to the end of the lease. */
     public Moment wakeAt() {

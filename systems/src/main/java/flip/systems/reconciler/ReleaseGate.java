@@ -73,6 +73,6 @@ final class ReleaseGate {
             return true;
         }
         // R11: or it held nothing outside an earlier plan, and no plan since gave it the group.
-        return member.settled() < plan.epoch() && history.neverGave(other, placed, member.settled());
+        return member.settled() < plan.epoch() && history.neverAssigned(other, placed, member.settled());
     }
 }

@@ -2,7 +2,7 @@ package flip.systems.reconciler;
 
 import com.google.common.base.Ascii;
 
-/** Why {@code down} runs. Scripts find it in {@code FLIP_REASON}. */
+/** Reason why {@code down} runs. Scripts find it in {@code FLIP_REASON}. */
 public enum ReleaseReason {
     /** Another server is preferred, or an operator has moved the datum. */
     MOVED,

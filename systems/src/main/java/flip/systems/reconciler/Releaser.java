@@ -73,7 +73,7 @@ final class Releaser {
                                     && !(leased && snapshot.isUp(self) && waitsForSuccessor(now, holding, members))))) {
                 release(now, holding);
                 if (!leased) {
-                    // A group that was incomplete when the lease ended is not kept by half.
+                    // A group that was incomplete when the lease ended is released as a whole.
                     desiredState.plan().find(holding.name()).ifPresent(placed -> release(now, placed));
                 }
             }
@@ -93,7 +93,7 @@ final class Releaser {
         if (desiredState.isPlanMissing() || desiredState.isPaused()) {
             return false;
         }
-        return !desiredState.isGivenHere(holding.name())
+        return !desiredState.isAssignedHere(holding.name())
                 || (leased && isOutdated(holding) && rollbacks.mayUpdate(holding.name()))
                 || desiredState.isRegrouped(holding);
     }
@@ -101,7 +101,7 @@ final class Releaser {
     private boolean waitsForSuccessor(
             Moment now, Holding holding, Supplier<ImmutableSortedMap<ServerId, MemberStatus>> members) {
         return holding.state() == HoldingState.ALIVE
-                && !desiredState.isGivenHere(holding.name())
+                && !desiredState.isAssignedHere(holding.name())
                 && !desiredState.isRegrouped(holding)
                 && desiredState
                         .plan()
@@ -182,7 +182,7 @@ final class Releaser {
             if (!holding.isDownDue(now)
                     || holding.step().isBefore(lastSteps.getOrDefault(holding.group(), Step.DRIVER))
                     || isSameStepRunning(holding)) {
-                continue; // First, because thousands may wait for their ends.
+                continue; // These cheap tests come first, because thousands of releases may be waiting.
             }
             boolean urgent = isUrgent(holding, snapshot.isLeased(now));
             ConfiguredDatum datum = holding.configuredDatum();
@@ -206,7 +206,7 @@ final class Releaser {
         }
         Map<DataGroupName, PlacedGroup> broken = new TreeMap<>();
         for (Holding holding : holdings.toBeReleased()) {
-            if (holding.isAcquiredHere() && !desiredState.isGivenHere(holding.name())) {
+            if (holding.isAcquiredHere() && !desiredState.isAssignedHere(holding.name())) {
                 desiredState.plan().find(holding.name()).ifPresent(placed -> broken.put(placed.name(), placed));
             }
         }
@@ -214,8 +214,9 @@ final class Releaser {
     }
 
     /**
-     * The last step that each group must release. Leftovers delay nothing: another server may have them by now.
-     * Positions would not do: after a rollback, the data of a group may have different steps.
+     * The last step that each group must release. Steps left by an earlier incarnation delay nothing, because another
+     * server may have them by now. Positions cannot be compared: after a rollback, the data of a group may have
+     * different steps.
      */
     private Map<DataGroupName, Step> lastSteps(List<Holding> due) {
         if (due.stream().allMatch(it -> it.step() == due.get(0).step())) {
@@ -253,7 +254,7 @@ final class Releaser {
         if (placed.isEmpty()) {
             return ReleaseReason.REMOVED;
         }
-        if (desiredState.isGivenHere(holding.name())) {
+        if (desiredState.isAssignedHere(holding.name())) {
             return isOutdated(holding) ? ReleaseReason.RECONFIGURED : ReleaseReason.FAILED;
         }
         View view = desiredState.view();
@@ -277,8 +278,8 @@ final class Releaser {
     private void suspend(Holding holding, boolean mayComeBack) {
         // Under freeze, another server may have had the datum while its release failed here.
         if (mayComeBack
-                && !holding.wasGivenAway()
-                && desiredState.isGivenHere(holding.name())
+                && !holding.wasReassigned()
+                && desiredState.isAssignedHere(holding.name())
                 && !isOutdated(holding)) {
             suspended.add(holding.name());
         } else {
@@ -292,10 +293,10 @@ final class Releaser {
                 || !plan.view().configVersion().equals(before.view().configVersion())) {
             endSuspensions();
         }
-        suspended.removeIf(name -> !desiredState.isGivenHere(name));
+        suspended.removeIf(name -> !desiredState.isAssignedHere(name));
         holdings.all().stream()
-                .filter(it -> !desiredState.isGivenHere(it.name()))
-                .forEach(Holding::markGivenAway);
+                .filter(it -> !desiredState.isAssignedHere(it.name()))
+                .forEach(Holding::markReassigned);
     }
 
     void endSuspensions() {

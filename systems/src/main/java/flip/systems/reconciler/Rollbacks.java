@@ -64,21 +64,20 @@ public final class Rollbacks {
 
     /** Takes the plan that has just come into force. */
     void planned(Plan before, Plan plan) {
-        added.removeIf(name -> !desiredState.isGivenHere(name));
+        added.removeIf(name -> !desiredState.isAssignedHere(name));
         skipped.retainAll(added);
         if (!before.view().configVersion().equals(plan.view().configVersion())) {
             skipped.clear();
             plan.ours().forEach(placed -> findAdded(before, placed));
         }
-        // Those of other servers stay: the new settings may fail there, too, and the datum come
-        // back.
+        // Entries for data of other servers stay. The new settings may fail there, too, and the datum may come back.
         updates.keySet().removeIf(name -> plan.find(name).isEmpty());
         for (Holding holding : holdings.all()) {
             ConfiguredDatum held = holding.configuredDatum();
             // A job always starts with the command in force.
             if (holding.state() == HoldingState.ALIVE
                     && desiredState.isOutdated(held)
-                    && desiredState.isGivenHere(held.name())
+                    && desiredState.isAssignedHere(held.name())
                     && holding.position() == 0
                     && holding.resourceAgent().step() != Step.JOB) {
                 updates.putIfAbsent(held.name(), new Update(held, held, ""));
@@ -93,7 +92,7 @@ public final class Rollbacks {
             updates.clear();
         }
         resourceAgents = formerSettings()
-                .filter(it -> desiredState.isGivenHere(it.name()))
+                .filter(it -> desiredState.isAssignedHere(it.name()))
                 .flatMap(it -> it.spec().steps().stream())
                 .collect(ImmutableSet.toImmutableSet());
     }
@@ -173,7 +172,7 @@ public final class Rollbacks {
         updates.clear();
     }
 
-    /** Why the settings in force have failed for a datum; empty if they have not. */
+    /** Reason why the settings in force have failed for a datum; empty if they have not. */
     Optional<String> failure(DatumName name) {
         return Optional.ofNullable(updates.get(name)).map(Update::failure).filter(it -> !it.isEmpty());
     }
@@ -182,7 +181,7 @@ public final class Rollbacks {
     public boolean isAnyOutdated() {
         return (!updates.isEmpty()
                         && !resourceAgents.isEmpty()
-                        && updates.keySet().stream().anyMatch(desiredState::isGivenHere))
+                        && updates.keySet().stream().anyMatch(desiredState::isAssignedHere))
                 || !skipped.isEmpty();
     }
 

@@ -32,7 +32,7 @@ final class RunResults {
     private final Table<DatumName, Integer, Failures> failures = TreeBasedTable.create();
 
     /** Failures of a step after an {@code alive} that succeeded, under one version of the configuration. */
-    private record Failures(int count, long version, Moment forgivenAt) {}
+    private record Failures(int count, long version, Moment resetAt) {}
 
     RunResults(
             DesiredState desiredState,
@@ -73,13 +73,13 @@ final class RunResults {
         desiredState.plan().find(name).ifPresent(placed -> runEnded(now, placed, holding, result, runOutcome.reason()));
         trigger.ended(name);
         if (holding.isGroupJob() && desiredState.isRegrouped(holding)) {
-            trigger.change(); // Its former group waits for this.
+            trigger.change(); // The job's former group waits for this run.
         }
     }
 
     /**
-     * Notes what that means for the group. Each step is held for all its data, or for none. A failure leaves earlier
-     * steps alone.
+     * Applies the result of a run to its group. Each step is held for all its data, or for none. A failure leaves
+     * earlier steps alone.
      */
     private void runEnded(Moment now, PlacedGroup placed, Holding holding, Holding.RunResult result, String reason) {
         switch (result) {
@@ -92,7 +92,7 @@ final class RunResults {
             case NOT_ACQUIRED -> {
                 if (!holding.isGroupJob() && rollbacks.trySkip(holding.name())) {
                     releaser.release(now, holding.name(), 0);
-                    publish(new Notice.Told(
+                    publish(new Notice.Generic(
                                     Notice.Code.DATUM_FAILED,
                                     placed
                                             + " goes on without the new "
@@ -103,7 +103,7 @@ final class RunResults {
                     return;
                 }
                 if (rollbacks.failed(placed, holding.configuredDatum(), reason)) {
-                    publish(new Notice.Told(
+                    publish(new Notice.Generic(
                                     Notice.Code.SETTINGS_ROLLED_BACK,
                                     placed + " goes back to its former settings, because the new ones fail")
                             .with("system", placed.spec().name())
@@ -122,11 +122,11 @@ final class RunResults {
         }
     }
 
-    /** Has a datum put back that somebody removed. */
+    /** Requests the repair of a datum that somebody removed. */
     void removed(DatumName name) {
         Optional<Holding> first = holdings.findAlive(name, 0);
         if (first.isPresent()) {
-            publish(new Notice.Told(Notice.Code.DATUM_LOST, name + " is lost: somebody else removed it")
+            publish(new Notice.Generic(Notice.Code.DATUM_LOST, name + " is lost: somebody else removed it")
                     .with("system", name.system())
                     .with("datum", name.datum()));
             acquirer.requestRepair(first.get());
@@ -137,7 +137,7 @@ final class RunResults {
     /** Releases a step that may be gone, and no other. The plan decides whether it is acquired again. */
     void lost(Moment now, DatumName name, Step step, String reason) {
         holdings.findAlive(name, step).ifPresent(holding -> {
-            publish(new Notice.Told(Notice.Code.DATUM_LOST, name + " is lost: " + reason)
+            publish(new Notice.Generic(Notice.Code.DATUM_LOST, name + " is lost: " + reason)
                     .with("system", name.system())
                     .with("datum", name.datum()));
             holdings.release(now, holding);
@@ -154,7 +154,7 @@ final class RunResults {
         }
         SystemSpec spec = placed.get().spec();
         long version = desiredState.view().configVersion().version();
-        failures.values().removeIf(it -> it.forgivenAt().isBefore(now) || it.version() != version);
+        failures.values().removeIf(it -> it.resetAt().isBefore(now) || it.version() != version);
         int count = failures.row(name)
                         .getOrDefault(holding.position(), new Failures(0, version, now))
                         .count()
@@ -171,7 +171,7 @@ final class RunResults {
                                 .plus(spec.retryDelay())));
         boolean last = count > (holding.resourceAgent().step() == Step.JOB ? spec.retries() : 1);
         pendingGroups.of(placed.get()).failedWhileHeld(now, count, last);
-        publish(new Notice.Told(
+        publish(new Notice.Generic(
                         Notice.Code.DATUM_FAILED,
                         name
                                 + " has failed: "

@@ -56,17 +56,18 @@ public final class Settlement {
         return epoch;
     }
 
-    /** Looks whether the server has settled for the installed view. Returns whether that is new. */
+    /** Checks whether the server has settled for the installed view. Returns whether that is new. */
     boolean update(MembershipSnapshot snapshot) {
-        long now = desiredState.view().epoch();
-        boolean known = epoch == now && incarnation == snapshot.incarnation().number();
+        long viewEpoch = desiredState.view().epoch();
+        boolean known =
+                epoch == viewEpoch && incarnation == snapshot.incarnation().number();
         if (known || !isSettled(snapshot)) {
             return false;
         }
         if (snapshot.isUp(desiredState.self())) {
             holdings.noForeign();
         }
-        epoch = now;
+        epoch = viewEpoch;
         incarnation = snapshot.incarnation().number();
         return true;
     }
@@ -116,7 +117,7 @@ public final class Settlement {
             if (isInsideThePlan(holding)) {
                 continue;
             }
-            if (holding.isGroupJob()) { // Its datum may have left the group.
+            if (holding.isGroupJob()) { // The job's datum may have left the group.
                 Optional.ofNullable(plan.groups().get(holding.group())).ifPresent(mark);
             }
             Optional<PlacedGroup> placed = plan.find(holding.name());
@@ -124,7 +125,7 @@ public final class Settlement {
                 mark.accept(placed.get());
             } else {
                 holdsRemoved = true;
-                plan.groupsWith(holding.name().datum()).forEach(mark); // It may have moved to another system.
+                plan.groupsWith(holding.name().datum()).forEach(mark); // The datum may have moved to another system.
             }
         }
         if (holdsRemoved) {
@@ -142,7 +143,7 @@ public final class Settlement {
         return snapshot.incarnation().number() != 0
                 && desiredState.view().isFormed()
                 && !desiredState.isPlanMissing()
-                // Data that are being released come first: most likely they are outside.
+                // Data that are being released come first: they are the most likely to be outside the plan.
                 && holdings.toBeReleased().stream().allMatch(this::isInsideThePlan)
                 && holdings.all().stream().allMatch(this::isInsideThePlan);
     }
@@ -150,7 +151,7 @@ public final class Settlement {
     private boolean isInsideThePlan(Holding holding) {
         return !holding.isHeld()
                 || holding.isStuck()
-                || (desiredState.isGivenHere(holding.name()) && !desiredState.isRegrouped(holding));
+                || (desiredState.isAssignedHere(holding.name()) && !desiredState.isRegrouped(holding));
     }
 
     /** Returns those of the data whose owners all have everything that this plan gives them. */

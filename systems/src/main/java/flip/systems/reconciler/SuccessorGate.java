@@ -29,7 +29,7 @@ final class SuccessorGate {
         this.desiredState = desiredState;
     }
 
-    /** Begins a look at all held data. A wait goes on across views, as long as any datum waits. */
+    /** Begins a pass over all held data. A wait goes on across views, as long as any datum waits. */
     void begin() {
         if (wakeAt.equals(Moment.FOREVER)) {
             waitingSince = Moment.FOREVER;

@@ -35,8 +35,8 @@ import java.util.stream.Stream;
  * and has stopped to. An observer tells all servers of that, and the other observer adds its own result. The address
  * has no answer if both have reported, and it answers neither.
  *
- * <p>An observer that has just started takes over the past from the report of the other one. So a rolling restart does
- * not end the alarm.
+ * <p>An observer that has just started takes over the history from the report of the other one. So a rolling restart
+ * does not end the alarm.
  *
  * <p>An observer pings its addresses in turn. With thousands, a turn takes minutes. So those that have missed a ping
  * get every second one.
@@ -67,12 +67,13 @@ public final class AddressPings {
 
     private static final Duration REPORT_RETENTION = Duration.ofSeconds(3);
 
-    /** What has become of a ping. */
+    /** Outcome of a ping. */
     public enum Outcome {
         ANSWERED,
         MISSED,
         /**
-         * There was no answer, but it was not known to be held, its owner answers no ping, or this server had no lease.
+         * There was no answer, but the address was not known to be held, its owner answers no ping, or this server had
+         * no lease.
          */
         EXCUSED,
         /** There was no answer, and this server's own network may be the cause. */
@@ -158,17 +159,17 @@ public final class AddressPings {
             if (placed.isEmpty() || (placed.get().owners().isEmpty() && before == null)) {
                 continue;
             }
-            // Without an owner nobody observes the address, but its past is kept.
+            // Without an owner nobody observes the address, but its history is kept.
             ServerId owner = placed.get().owners().isEmpty()
                     ? self
                     : placed.get().owners().get(0);
-            boolean isStill =
+            boolean isObservable =
                     !placed.get().owners().isEmpty() && !plan.revision().isPaused();
-            Target target = before != null && before.owner.equals(owner) && isStill && !before.observers.isEmpty()
+            Target target = before != null && before.owner.equals(owner) && isObservable && !before.observers.isEmpty()
                     ? before
                     : new Target(now, datum, owner);
             target.hasAnswered = before != null && before.hasAnswered && (target == before || !before.isInherited);
-            target.observers = isStill
+            target.observers = isObservable
                     ? observers
                             .row(datum.system())
                             .computeIfAbsent(
@@ -208,7 +209,8 @@ public final class AddressPings {
         isSuspectsTurn = !isSuspectsTurn && observed.size() > FEW_ADDRESSES;
         Stream<Target> urgent = isSuspectsTurn
                 ? Stream.concat(
-                        suspects.stream(), inDoubt(now).filter(it -> it.hasAnswered && it.observers.contains(self)))
+                        suspects.stream(),
+                        reportedSilent(now).filter(it -> it.hasAnswered && it.observers.contains(self)))
                 : Stream.of();
         Target target = urgent.filter(it -> !it.pingedAt.plus(PERIOD).isAfter(now))
                 .min(Comparator.comparing(it -> it.pingedAt))
@@ -233,7 +235,7 @@ public final class AddressPings {
             suspects.remove(target);
         } else if (suspects.size() < MAX_SUSPECTS
                 || suspects.contains(target)
-                || inDoubt(sentAt).anyMatch(target::equals)) {
+                || reportedSilent(sentAt).anyMatch(target::equals)) {
             suspects.add(target);
             target.firstMissAt = target.misses++ == 0 ? sentAt : target.firstMissAt;
             target.lastMissAt = sentAt;
@@ -273,7 +275,7 @@ public final class AddressPings {
     /** Returns the report to send to all servers now. There is none while all addresses answer. */
     public Optional<PingReport> takeReport(Moment now) {
         reports.values().removeIf(it -> it.until().isBefore(now));
-        PingReport report = new PingReport(inDoubt(now)
+        PingReport report = new PingReport(reportedSilent(now)
                 .filter(it -> it.observers.contains(self))
                 .limit(PingReport.MAX_RESULTS)
                 .map(it -> new PingResult(it.digest, it.verdict()))
@@ -288,19 +290,19 @@ public final class AddressPings {
     }
 
     /** Addresses that some observer finds silent. */
-    private Stream<Target> inDoubt(Moment now) {
-        Stream<Target> told = reports.values().stream()
+    private Stream<Target> reportedSilent(Moment now) {
+        Stream<Target> reported = reports.values().stream()
                 .filter(it -> !it.until().isBefore(now))
                 .flatMap(it -> Maps.filterValues(it.verdicts(), Verdict.SILENT::equals).keySet().stream())
                 .flatMap(digest -> Stream.ofNullable(byDigest.get(digest)));
-        return Stream.concat(suspects.stream().filter(it -> it.verdict() == Verdict.SILENT), told)
+        return Stream.concat(suspects.stream().filter(it -> it.verdict() == Verdict.SILENT), reported)
                 .distinct();
     }
 
     /** Addresses that have answered before, and now answer none of their observers. */
     public List<Silence> silences(Moment now) {
         List<Silence> silences = new ArrayList<>();
-        for (Target target : inDoubt(now).toList()) {
+        for (Target target : reportedSilent(now).toList()) {
             ImmutableList<ServerId> silent = target.observers.stream()
                     .filter(it -> verdict(now, target, it) == Verdict.SILENT)
                     .collect(ImmutableList.toImmutableList());

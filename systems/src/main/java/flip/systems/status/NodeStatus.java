@@ -101,7 +101,7 @@ public record NodeStatus(
                 .collect(ImmutableSet.toImmutableSet());
     }
 
-    /** Systems with a datum that is held here with another tool or config than the one in force. */
+    /** Systems with a datum that is held here with another resource agent or config than the one in force. */
     public ImmutableSet<String> outdatedSystems() {
         return systems.entrySet().stream()
                 .filter(it -> it.getValue().isOutdated())
@@ -144,7 +144,7 @@ public record NodeStatus(
      * @param silent time since the last round trip
      * @param roundTrip smoothed round-trip time; zero before the first
      * @param leased whether the server says that it holds a lease
-     * @param flags flags that the server tells all others
+     * @param flags flags of the server's latest header
      * @param settled highest epoch for which the server has settled; {@link MemberStatus#NOT_SETTLED} when it announced
      *     none
      * @param behind time since this node installed the first view for which the server has not settled, at most
@@ -226,7 +226,7 @@ public record NodeStatus(
      * @param state state of the datum
      * @param failures number of failed runs in a row
      * @param lastFailure reason of the last failure; empty after a success
-     * @param outdated whether the datum is held with another tool or config than the one in force
+     * @param outdated whether the datum is held with another resource agent or config than the one in force
      * @param steps state of each step; empty if there is only one, or if the datum is not here
      */
     public record DatumStatus(

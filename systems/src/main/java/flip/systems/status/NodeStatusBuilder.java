@@ -52,7 +52,7 @@ public final class NodeStatusBuilder {
     private final Map<ServerId, Moment> changedAt = new TreeMap<>();
 
     /** Servers whose last change this node saw when it happened. */
-    private final Set<ServerId> witnessed = new TreeSet<>();
+    private final Set<ServerId> changesSeenLive = new TreeSet<>();
 
     private ReconcilerSnapshot data;
 
@@ -78,22 +78,22 @@ public final class NodeStatusBuilder {
             installedAt.pollFirstEntry();
         }
         changedAt.keySet().retainAll(view.serverStates().keySet());
-        witnessed.retainAll(changedAt.keySet());
+        changesSeenLive.retainAll(changedAt.keySet());
         for (ServerId server : view.serverStates().keySet()) {
             if (!agreedState(view, server).equals(agreedState(before, server))
                     || !incarnation(view, server).equals(incarnation(before, server))) {
                 changedAt.put(server, now);
-                if (isTimely(before, view) || (server.equals(self) && isPresent(view))) {
-                    witnessed.add(server);
+                if (isSeenLive(before, view) || (server.equals(self) && isPresent(view))) {
+                    changesSeenLive.add(server);
                 } else {
-                    witnessed.remove(server);
+                    changesSeenLive.remove(server);
                 }
             }
         }
     }
 
     /** Returns whether all that differs between two views has just happened. */
-    private boolean isTimely(View before, View view) {
+    private boolean isSeenLive(View before, View view) {
         if (view.epoch() != before.epoch() + 1) {
             return isPresent(before) && isPresent(view);
         }
@@ -207,7 +207,7 @@ public final class NodeStatusBuilder {
                     new ServerStatus(
                             agreedState(view, server),
                             now.since(changed),
-                            witnessed.contains(server),
+                            changesSeenLive.contains(server),
                             agreed.map(state -> state.incarnation().number()).orElse(0L),
                             agreed.map(ServerState::voter)
                                     .orElse(configuration.roster().voters().contains(server)),

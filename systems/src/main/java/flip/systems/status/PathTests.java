@@ -32,7 +32,7 @@ public final class PathTests {
     private static final Duration TIMEOUT = Duration.ofSeconds(4);
     private static final int MAX_FAILURES = 3;
 
-    /** The way from this server to another one. */
+    /** The path from this server to another one. */
     private static final class Path {
         Moment dueAt;
         boolean isShortAnswered;
@@ -49,7 +49,7 @@ public final class PathTests {
 
     private final ServerId self;
     private final Map<ServerId, Path> paths = new TreeMap<>();
-    private ImmutableList<ServerId> told = ImmutableList.of();
+    private ImmutableList<ServerId> reported = ImmutableList.of();
 
     public PathTests(ServerId self) {
         this.self = self;
@@ -69,8 +69,8 @@ public final class PathTests {
                 path.isLongAnswered = true; // This test is counted.
             }
         }
-        if (!told.equals(unreached())) {
-            told = unreached();
+        if (!reported.equals(unreached())) {
+            reported = unreached();
             paths.values().stream()
                     .filter(it -> it.isLongAnswered)
                     .forEach(it -> it.dueAt = Moment.earlier(it.dueAt, now));
@@ -88,7 +88,7 @@ public final class PathTests {
 
     /** Returns the two messages of a test. */
     public List<Message.PathTest> test() {
-        return List.of(new Message.PathTest(false, told), new Message.PathTest(true, told));
+        return List.of(new Message.PathTest(false, reported), new Message.PathTest(true, reported));
     }
 
     private ImmutableList<ServerId> unreached() {

@@ -21,7 +21,7 @@ import java.util.Objects;
 /**
  * Immutable copy of what the status needs from the {@link Reconciler}. It is valid until the next reconciliation.
  *
- * @param reconciliations how many there had been
+ * @param reconciliations number of reconciliations before this copy
  * @param ownedSince epoch in which each group got its owners, by its index in the plan
  * @param holdings data that are held here, or have failed here
  * @param awaited servers that must release a group before this one acquires it
@@ -44,7 +44,7 @@ record ReconcilerSnapshot(
                 entry.steps());
     }
 
-    /** Looks up no datum in the plan: for thousands, that would delay the node. */
+    /** Copies the state. It looks up no datum in the plan, because thousands of look-ups would delay the node. */
     static ReconcilerSnapshot of(Reconciler reconciler) {
         DesiredState desired = reconciler.desiredState();
         Plan plan = desired.plan();

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class ClusterSpecCacheTest {
     private final List<String> read = new ArrayList<>();
-    private final ClusterSpecCache catalogCache = new ClusterSpecCache(this::read, documented());
+    private final ClusterSpecCache specCache = new ClusterSpecCache(this::read, documented());
 
     private ClusterSpec read(String text) {
         read.add(text);
@@ -25,29 +25,29 @@ class ClusterSpecCacheTest {
 
     @Test
     void aTextIsReadOnce() {
-        assertThat(catalogCache.read("configuration 4")).isSameAs(catalogCache.read("configuration 4"));
+        assertThat(specCache.read("configuration 4")).isSameAs(specCache.read("configuration 4"));
         assertThat(read).containsExactly("configuration 4");
-        assertThat(catalogCache.read("configuration 0")).isEqualTo(documented());
+        assertThat(specCache.read("configuration 0")).isEqualTo(documented());
         assertThat(read).hasSize(1);
     }
 
     @Test
     void theCatalogInForceIsFoundByVersionAndDigest() {
-        ClusterSpec four = catalogCache.read("configuration 4");
+        ClusterSpec four = specCache.read("configuration 4");
 
-        assertThat(catalogCache.inForce(view(1, four))).contains(four);
-        assertThat(catalogCache.inForce(view(1, clusterSpec(5, List.of(server("flip"))))))
+        assertThat(specCache.inForce(view(1, four))).contains(four);
+        assertThat(specCache.inForce(view(1, clusterSpec(5, List.of(server("flip"))))))
                 .isEmpty();
     }
 
     @Test
     void theLeastRecentlyUsedCatalogIsForgotten() {
         for (int version = 1; version <= ClusterSpecCache.MAX_ENTRIES; version++) {
-            catalogCache.read("configuration " + version);
+            specCache.read("configuration " + version);
         }
 
-        assertThat(catalogCache.inForce(view(1, documented()))).isEmpty();
-        catalogCache.read("configuration 1");
+        assertThat(specCache.inForce(view(1, documented()))).isEmpty();
+        specCache.read("configuration 1");
         assertThat(read).hasSize(ClusterSpecCache.MAX_ENTRIES);
     }
 }

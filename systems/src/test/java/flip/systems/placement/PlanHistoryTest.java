@@ -50,9 +50,9 @@ class PlanHistoryTest {
         history.add(latest);
     }
 
-    private boolean neverGave(String server, String datum, long from) {
+    private boolean neverAssigned(String server, String datum, long from) {
         PlacedGroup placed = latest.find(new DatumName("ip", datum)).orElseThrow();
-        return history.neverGave(id(server), placed, from);
+        return history.neverAssigned(id(server), placed, from);
     }
 
     /** Whole plans with 3,000 data did not fit an agent with 32 MB. */
@@ -80,8 +80,10 @@ class PlanHistoryTest {
         assertThat(reached(history).size()).isEqualTo(before);
 
         plan(carrying(2, 0), 4, "a", "b");
-        assertThat(neverGave("c", "1", 3)).as("somebody may have put it there").isFalse();
-        assertThat(neverGave("c", "1", 4)).isTrue();
+        assertThat(neverAssigned("c", "1", 3))
+                .as("somebody may have put it there")
+                .isFalse();
+        assertThat(neverAssigned("c", "1", 4)).isTrue();
     }
 
     @Test
@@ -90,8 +92,8 @@ class PlanHistoryTest {
             plan(carrying(0, 0), epoch, epoch % 2 == 0 ? "a" : "b");
         }
 
-        assertThat(neverGave("c", "1", 1)).isFalse();
-        assertThat(neverGave("c", "1", 2)).isTrue();
+        assertThat(neverAssigned("c", "1", 1)).isFalse();
+        assertThat(neverAssigned("c", "1", 2)).isTrue();
     }
 
     /** A server releases what was there before flip only when the datum belongs to another one. */
@@ -101,18 +103,18 @@ class PlanHistoryTest {
         plan(carrying(0, 0), 2, "a");
         plan(carrying(0, 0), 3, "a");
 
-        assertThat(neverGave("b", "1", 1)).isFalse();
-        assertThat(neverGave("b", "1", 2)).isTrue();
+        assertThat(neverAssigned("b", "1", 1)).isFalse();
+        assertThat(neverAssigned("b", "1", 2)).isTrue();
     }
 
     @Test
     void aPlanReplacesTheOneOfTheSameEpoch() {
         plan(carrying(0, 0), 1, "b");
-        assertThat(neverGave("b", "1", 1)).isFalse();
+        assertThat(neverAssigned("b", "1", 1)).isFalse();
 
         plan(carrying(0, 0), 1, "c");
-        assertThat(neverGave("b", "1", 1)).isTrue();
-        assertThat(neverGave("c", "1", 1)).isFalse();
+        assertThat(neverAssigned("b", "1", 1)).isTrue();
+        assertThat(neverAssigned("c", "1", 1)).isFalse();
     }
 
     @Test
@@ -122,8 +124,8 @@ class PlanHistoryTest {
 
         plan(clusterSpec(SERVERS, spec(List.of("a"), "1")), 2, "a", "b", "c");
 
-        assertThat(neverGave("b", "1", 1)).isFalse();
-        assertThat(neverGave("b", "1", 2)).isTrue();
+        assertThat(neverAssigned("b", "1", 1)).isFalse();
+        assertThat(neverAssigned("b", "1", 2)).isTrue();
     }
 
     /** All objects that can be reached from this one through collections and flip's own classes, each once. */

@@ -33,11 +33,11 @@ class LastWillTrackerTest {
     /** Numbers below this one look like those of a replay. */
     private long oldBelow;
 
-    private LastWillTracker.Step due(Moment now, long epoch, ResourceAgent... held) {
+    private LastWillTracker.NextAction due(Moment now, long epoch, ResourceAgent... held) {
         return due(now, true, epoch, held);
     }
 
-    private LastWillTracker.Step due(Moment now, boolean whole, long epoch, ResourceAgent... held) {
+    private LastWillTracker.NextAction due(Moment now, boolean whole, long epoch, ResourceAgent... held) {
         return will.due(now, Set.of(held), whole, epoch, number -> number < oldBelow);
     }
 
@@ -80,35 +80,35 @@ class LastWillTrackerTest {
 
     @Test
     void onlyAReadyDriverThatHoldsEverythingGetsTheLastWill() {
-        assertThat(due(NOW, 3, DRIVER)).as("not ready").isEqualTo(LastWillTracker.Step.NOTHING);
+        assertThat(due(NOW, 3, DRIVER)).as("not ready").isEqualTo(LastWillTracker.NextAction.NOTHING);
 
         will.ready("d");
         will.ready("e");
 
-        assertThat(due(NOW, 3, DRIVER)).isEqualTo(LastWillTracker.Step.HAND_OVER);
-        assertThat(due(NOW, 3, DRIVER, OTHER)).isEqualTo(LastWillTracker.Step.NOTHING);
-        assertThat(due(NOW, 3, DRIVER, SCRIPTS)).isEqualTo(LastWillTracker.Step.NOTHING);
-        assertThat(due(NOW, 3)).as("nothing is held").isEqualTo(LastWillTracker.Step.NOTHING);
+        assertThat(due(NOW, 3, DRIVER)).isEqualTo(LastWillTracker.NextAction.HAND_OVER);
+        assertThat(due(NOW, 3, DRIVER, OTHER)).isEqualTo(LastWillTracker.NextAction.NOTHING);
+        assertThat(due(NOW, 3, DRIVER, SCRIPTS)).isEqualTo(LastWillTracker.NextAction.NOTHING);
+        assertThat(due(NOW, 3)).as("nothing is held").isEqualTo(LastWillTracker.NextAction.NOTHING);
         assertThat(due(NOW, false, 3, DRIVER))
                 .as("something is on its way down, perhaps of an earlier process")
-                .isEqualTo(LastWillTracker.Step.NOTHING);
+                .isEqualTo(LastWillTracker.NextAction.NOTHING);
     }
 
     @Test
     void theLastWillIsRenewedEachPeriodAndForEachView() {
         handOver();
 
-        assertThat(due(NOW, 3, DRIVER)).isEqualTo(LastWillTracker.Step.NOTHING);
-        assertThat(due(NOW, 4, DRIVER)).isEqualTo(LastWillTracker.Step.HAND_OVER);
+        assertThat(due(NOW, 3, DRIVER)).isEqualTo(LastWillTracker.NextAction.NOTHING);
+        assertThat(due(NOW, 4, DRIVER)).isEqualTo(LastWillTracker.NextAction.HAND_OVER);
         assertThat(will.wakeAt()).isEqualTo(NOW.plus(PERIOD));
-        assertThat(due(NOW.plus(PERIOD), 3, DRIVER)).isEqualTo(LastWillTracker.Step.HAND_OVER);
+        assertThat(due(NOW.plus(PERIOD), 3, DRIVER)).isEqualTo(LastWillTracker.NextAction.HAND_OVER);
     }
 
     @Test
     void theDriverKeepsTheLastWillDuringARelease() {
         handOver();
 
-        assertThat(due(NOW, false, 3, DRIVER)).isEqualTo(LastWillTracker.Step.NOTHING);
+        assertThat(due(NOW, false, 3, DRIVER)).isEqualTo(LastWillTracker.NextAction.NOTHING);
     }
 
     @Test
@@ -117,9 +117,9 @@ class LastWillTrackerTest {
 
         oldBelow = 101;
 
-        assertThat(due(NOW, 3, DRIVER)).isEqualTo(LastWillTracker.Step.HAND_OVER);
+        assertThat(due(NOW, 3, DRIVER)).isEqualTo(LastWillTracker.NextAction.HAND_OVER);
         assertThat(made(3, 700)).isPresent();
-        assertThat(due(NOW, 3, DRIVER)).isEqualTo(LastWillTracker.Step.NOTHING);
+        assertThat(due(NOW, 3, DRIVER)).isEqualTo(LastWillTracker.NextAction.NOTHING);
     }
 
     @Test
@@ -142,9 +142,9 @@ class LastWillTrackerTest {
         assertThat(will.allows(DRIVER)).isTrue();
         assertThat(will.allows(OTHER)).isFalse();
         assertThat(will.allows(SCRIPTS)).isFalse();
-        assertThat(due(NOW, 3, DRIVER, SCRIPTS)).isEqualTo(LastWillTracker.Step.TAKE_BACK);
+        assertThat(due(NOW, 3, DRIVER, SCRIPTS)).isEqualTo(LastWillTracker.NextAction.TAKE_BACK);
         assertThat(will.takeBack()).isEqualTo("d");
-        assertThat(due(NOW, 4, DRIVER, SCRIPTS)).as("asked").isEqualTo(LastWillTracker.Step.NOTHING);
+        assertThat(due(NOW, 4, DRIVER, SCRIPTS)).as("asked").isEqualTo(LastWillTracker.NextAction.NOTHING);
         assertThat(will.allows(SCRIPTS)).as("not answered").isFalse();
         assertThat(will.takenBack("e")).isFalse();
         assertThat(will.takenBack("d")).isTrue();
@@ -158,24 +158,26 @@ class LastWillTrackerTest {
 
         will.failed(SCRIPTS);
         will.failed(OTHER);
-        assertThat(due(NOW, 3, DRIVER)).isEqualTo(LastWillTracker.Step.NOTHING);
+        assertThat(due(NOW, 3, DRIVER)).isEqualTo(LastWillTracker.NextAction.NOTHING);
 
         will.failed(DRIVER);
-        assertThat(due(NOW, 3, DRIVER)).isEqualTo(LastWillTracker.Step.TAKE_BACK);
+        assertThat(due(NOW, 3, DRIVER)).isEqualTo(LastWillTracker.NextAction.TAKE_BACK);
         assertThat(will.takeBack()).isEqualTo("d");
-        assertThat(due(NOW, 4, DRIVER)).as("asked").isEqualTo(LastWillTracker.Step.NOTHING);
+        assertThat(due(NOW, 4, DRIVER)).as("asked").isEqualTo(LastWillTracker.NextAction.NOTHING);
         assertThat(will.takenBack("d")).isTrue();
-        assertThat(due(NOW, false, 4, DRIVER)).as("until that is lowered").isEqualTo(LastWillTracker.Step.NOTHING);
-        assertThat(due(NOW, 4, DRIVER)).isEqualTo(LastWillTracker.Step.HAND_OVER);
+        assertThat(due(NOW, false, 4, DRIVER))
+                .as("until that is lowered")
+                .isEqualTo(LastWillTracker.NextAction.NOTHING);
+        assertThat(due(NOW, 4, DRIVER)).isEqualTo(LastWillTracker.NextAction.HAND_OVER);
         assertThat(made(4, 100)).isPresent();
-        assertThat(due(NOW, 4, DRIVER)).as("that is over").isEqualTo(LastWillTracker.Step.NOTHING);
+        assertThat(due(NOW, 4, DRIVER)).as("that is over").isEqualTo(LastWillTracker.NextAction.NOTHING);
     }
 
     @Test
     void theLastWillIsTakenBackWhenNothingIsHeld() {
         handOver();
 
-        assertThat(due(NOW, 3)).isEqualTo(LastWillTracker.Step.TAKE_BACK);
+        assertThat(due(NOW, 3)).isEqualTo(LastWillTracker.NextAction.TAKE_BACK);
     }
 
     @Test
@@ -187,7 +189,7 @@ class LastWillTrackerTest {
         assertThat(will.ended("d")).isTrue();
         assertThat(will.ended("d")).as("its next process had none").isFalse();
         assertThat(will.allows(SCRIPTS)).isTrue();
-        assertThat(due(NOW, 3, DRIVER)).as("not ready again").isEqualTo(LastWillTracker.Step.NOTHING);
+        assertThat(due(NOW, 3, DRIVER)).as("not ready again").isEqualTo(LastWillTracker.NextAction.NOTHING);
     }
 
     @Test

@@ -402,7 +402,7 @@ public final class HostMonitor implements AutoCloseable {
     private ImmutableList<Problem> findProgramProblems(ClusterSpec present) {
         List<Problem> problems = new ArrayList<>();
         for (SystemSpec spec : present.systems().values()) {
-            for (String resourceAgent : spec.toolNames()) {
+            for (String resourceAgent : spec.resourceAgentNames()) {
                 Optional<String> why =
                         spec.servers().contains(self) ? sources.whyNotRun().apply(resourceAgent) : Optional.empty();
                 why.map(it -> "system %s needs %s, which cannot be started: %s"

@@ -172,11 +172,11 @@ final class FailoverTracker {
             } else if (notice instanceof Notice.ReportHeard told
                     && (told.report() instanceof Message.LastServed || told.report() instanceof Message.Acquired)) {
                 reports.add(new Heard(told.from(), told.report(), now));
-            } else if (notice instanceof Notice.Told told && told.code() == Notice.Code.LEASE_LOST) {
+            } else if (notice instanceof Notice.Generic told && told.code() == Notice.Code.LEASE_LOST) {
                 reportReleases();
-            } else if (notice instanceof Notice.Told told && told.code() == Notice.Code.WITNESS_DECIDED) {
+            } else if (notice instanceof Notice.Generic told && told.code() == Notice.Code.WITNESS_DECIDED) {
                 witnessDecidedAt = now;
-            } else if (notice instanceof Notice.Told told && told.code() == Notice.Code.PROCESS_PAUSED) {
+            } else if (notice instanceof Notice.Generic told && told.code() == Notice.Code.PROCESS_PAUSED) {
                 notePause(now, Duration.ofMillis(Long.parseLong(told.fields().getOrDefault("paused_ms", "0"))));
             }
         }

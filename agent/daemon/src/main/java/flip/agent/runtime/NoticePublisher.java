@@ -53,7 +53,7 @@ final class NoticePublisher {
     }
 
     private static Events.Builder event(Notice notice) {
-        if (notice instanceof Notice.Told told) {
+        if (notice instanceof Notice.Generic told) {
             Events.Builder event = Events.of(EventCode.valueOf(told.code().name()));
             told.fields().forEach(event::with);
             return event;

@@ -46,7 +46,7 @@ final class NoticeQueue {
 
     /** Drops the waiting notices with this code. */
     void drop(Notice.Code code) {
-        waiting.removeIf(it -> it instanceof Notice.Told told && told.code() == code);
+        waiting.removeIf(it -> it instanceof Notice.Generic told && told.code() == code);
     }
 
     /** Names who waits for the end of a proposal. */

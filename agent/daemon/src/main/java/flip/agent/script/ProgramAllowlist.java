@@ -261,7 +261,7 @@ public final class ProgramAllowlist {
     private static Stream<Program> programsIn(ClusterSpec clusterSpec) {
         List<Program> programs = new ArrayList<>();
         for (SystemSpec spec : clusterSpec.systems().values()) {
-            spec.toolNames().forEach(name -> programs.add(new Program(ImmutableList.of(name))));
+            spec.resourceAgentNames().forEach(name -> programs.add(new Program(ImmutableList.of(name))));
             programs.addAll(spec.supervision().programs());
         }
         if (clusterSpec.configuration().witness() instanceof Witness.Store store) {

@@ -13,7 +13,7 @@ class EventCodeTest {
 
             assertThat(severity.compareTo(Severity.WARNING) <= 0)
                     .as(code.name())
-                    .isEqualTo(new Notice.Told(code, "").isWarning());
+                    .isEqualTo(new Notice.Generic(code, "").isWarning());
         }
     }
 }

@@ -172,7 +172,8 @@ class DocumentCompatibilityTest {
         for (SystemSpec it : spec.systems().values()) {
             Supervision more = it.supervision();
             String name = "system " + it.name();
-            facts.add(name + " is " + List.of(it.kind(), it.policy(), it.conflict(), it.servers(), it.toolNames()));
+            facts.add(name + " is "
+                    + List.of(it.kind(), it.policy(), it.conflict(), it.servers(), it.resourceAgentNames()));
             facts.add(name
                     + " runs "
                     + List.of(

@@ -34,7 +34,7 @@ final class SandboxCheck {
         boolean runsOnlyIpDriver = settings.programsInFile().isEmpty()
                 && !Files.exists(settings.pluginsDir())
                 && settings.clusterSpec().systems().values().stream()
-                        .flatMap(spec -> spec.toolNames().stream())
+                        .flatMap(spec -> spec.resourceAgentNames().stream())
                         .allMatch("ip_driver"::equals);
         return new SandboxCheck(runsOnlyIpDriver, written);
     }

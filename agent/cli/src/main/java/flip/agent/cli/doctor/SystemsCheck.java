@@ -47,7 +47,7 @@ final class SystemsCheck {
         List<Finding> findings = new ArrayList<>();
         Set<String> resourceAgents = new TreeSet<>();
         for (SystemSpec spec : systems) {
-            resourceAgents.addAll(spec.toolNames());
+            resourceAgents.addAll(spec.resourceAgentNames());
             ProgramAllowlist.missing(spec, dirs, self)
                     .forEach(why -> findings.add(Finding.fail("system " + spec.name(), why, "")));
         }

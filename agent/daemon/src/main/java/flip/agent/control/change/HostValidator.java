@@ -181,7 +181,7 @@ public record HostValidator(
     }
 
     private static Stream<Program> programsOf(SystemSpec spec) {
-        Stream<Program> scripts = spec.toolNames().stream()
+        Stream<Program> scripts = spec.resourceAgentNames().stream()
                 .filter(name -> !name.equals(ResourceAgent.JOBS))
                 .map(name -> new Program(ImmutableList.of(name)));
         return Stream.concat(scripts, spec.supervision().programs().stream());

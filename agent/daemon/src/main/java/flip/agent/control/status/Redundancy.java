@@ -41,7 +41,7 @@ public final class Redundancy {
                     .toList();
             for (DataGroup group : spec.groups()) {
                 long able = working.stream()
-                        .filter(id -> Candidates.isAble(spec, status.view(), id, group))
+                        .filter(id -> Candidates.isEligible(spec, status.view(), id, group))
                         .count();
                 spare = Math.min(spare, able - 1);
             }
