@@ -49,7 +49,7 @@ class FreshHostTest {
 
     @Test
     void aPairWithAStoreGetsNoWarning() {
-        web1.run(INIT + "--witness ssh");
+        web1.run(INIT + "--witness ssh --profile vm");
         third.run("""
                 cd /run; mkdir sshd claims
                 ssh-keygen -q -t ed25519 -N '' -f host_key
