@@ -17,6 +17,14 @@ import java.util.Optional;
  * @param self server whose overrides apply
  */
 public record AgreedSpecReader(ServerId self) implements ClusterSpecReader {
+    /** An id for reading a configuration without the overrides of a particular server. */
+    public static final ServerId ANY_SERVER = new ServerId("nobody");
+
+    /** Returns a reader for a caller that needs only what all servers share. */
+    public static AgreedSpecReader forAnyServer() {
+        return new AgreedSpecReader(ANY_SERVER);
+    }
+
     @Override
     public ClusterSpec read(String text) {
         return Document.read(

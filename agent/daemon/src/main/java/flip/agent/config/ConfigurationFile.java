@@ -147,7 +147,7 @@ public final class ConfigurationFile {
         ImmutableList<ServerEntry> entries = cluster.servers();
         List<Server> servers = entries.stream().map(ServerEntry::server).toList();
         ServerId self =
-                LocalIdReader.read(new LocalIdSource.Anyone(), servers, file).orElse(new ServerId("nobody"));
+                LocalIdReader.read(new LocalIdSource.Anyone(), servers, file).orElse(AgreedSpecReader.ANY_SERVER);
         Optional<ClusterSpec> clusterSpec = cluster.checkedClusterSpec(entries, self);
         own.http().ifPresent(it -> it.checkPort(file, servers));
         if (clusterSpec.isPresent() && !HostSecurityCheck.isTrial(servers, own.bind())) {
@@ -224,7 +224,7 @@ public final class ConfigurationFile {
             if (text.isEmpty()) {
                 continue;
             }
-            ClusterSpec forAnyServer = new AgreedSpecReader(new ServerId("nobody")).read(text.get());
+            ClusterSpec forAnyServer = AgreedSpecReader.forAnyServer().read(text.get());
             Optional<Settings> settings = LocalIdReader.read(
                             source, forAnyServer.configuration().roster().servers(), file)
                     .filter(self -> !file.problems().hasErrors())
@@ -247,7 +247,7 @@ public final class ConfigurationFile {
         // Without an id, the cluster spec is read for any server, so that all its errors are
         // reported.
         ServerId self = found.orElse(
-                servers.isEmpty() ? new ServerId("nobody") : servers.get(0).id());
+                servers.isEmpty() ? AgreedSpecReader.ANY_SERVER : servers.get(0).id());
         Optional<ClusterSpec> clusterSpec = cluster.checkedClusterSpec(entries, self);
         own.http().ifPresent(it -> it.checkPort(file, servers));
         if (problems.hasErrors()

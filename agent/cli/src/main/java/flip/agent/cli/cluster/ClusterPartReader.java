@@ -4,7 +4,6 @@ import flip.agent.cli.common.CliException;
 import flip.agent.config.AgreedSpecReader;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.json.Problems;
-import flip.membership.protocol.ServerId;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 
@@ -26,7 +25,7 @@ final class ClusterPartReader {
             throw new CliException(exitCode, file + ": " + e.getMessage() + ". " + e.remedy());
         }
         try {
-            return new AgreedSpecReader(new ServerId("nobody"))
+            return AgreedSpecReader.forAnyServer()
                     .check(problems)
                     .configuration()
                     .text();

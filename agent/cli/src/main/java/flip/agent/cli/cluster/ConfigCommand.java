@@ -63,7 +63,6 @@ import picocli.CommandLine.Spec;
         footer = {"  flip config", "  flip config --diff", "  flip config --save"})
 final class ConfigCommand implements Callable<Integer> {
     private static final String PATH = "/v1/config";
-    private static final ServerId NOBODY = new ServerId("nobody");
 
     @Option(
             names = "--save",
@@ -173,7 +172,7 @@ final class ConfigCommand implements Callable<Integer> {
 
     /** A server that is cut off may not know the configuration in force. Its newer file may be its way back. */
     private void requireNotNewer(String old, ConfigReport report) throws CliException {
-        long known = new AgreedSpecReader(NOBODY)
+        long known = AgreedSpecReader.forAnyServer()
                 .read(ApiJson.write(report.configuration()))
                 .configuration()
                 .version();
@@ -237,7 +236,7 @@ final class ConfigCommand implements Callable<Integer> {
     /** A part without effect could hide a program, until a later edit gives it one. */
     private static void requireAllInEffect(String inForce) throws CliException {
         try {
-            new AgreedSpecReader(NOBODY).check(new Problems("the configuration in force", inForce, true));
+            AgreedSpecReader.forAnyServer().check(new Problems("the configuration in force", inForce, true));
         } catch (IllegalArgumentException e) {
             throw new CliException(
                     ExitCode.FAILED,
@@ -263,7 +262,7 @@ final class ConfigCommand implements Callable<Integer> {
     private static Optional<Set<String>> programsIn(String text) {
         ClusterSpec clusterSpec;
         try {
-            clusterSpec = new AgreedSpecReader(NOBODY).read(text);
+            clusterSpec = AgreedSpecReader.forAnyServer().read(text);
         } catch (IllegalArgumentException broken) {
             return Optional.empty();
         }

@@ -31,7 +31,6 @@ import java.util.TreeSet;
  * a reload, and of a start. {@link ConfigPolicy} decides, and {@link ClusterValidator} asks the hosts. Thread-safe.
  */
 public final class ConfigPlanner {
-    private static final ServerId ANY_SERVER = new ServerId("nobody");
 
     private final ServerId self;
     private final ClusterValidator validator;
@@ -120,7 +119,7 @@ public final class ConfigPlanner {
             }
         }
         if (!readers.isEmpty()) {
-            readers.add(ANY_SERVER);
+            readers.add(AgreedSpecReader.ANY_SERVER);
         }
         for (ServerId server : readers) {
             AgreedSpecReader reader = new AgreedSpecReader(server);
