@@ -83,7 +83,7 @@ final class Agent {
     static final int LEFT_AT_ONCE = 3;
 
     /** Exit code: an invariant is broken (EX_SOFTWARE of sysexits.h). */
-    static final int BROKEN = 70;
+    static final int INTERNAL_ERROR = 70;
 
     /** Extra time for the end of scripts and drivers, which have limits of their own. */
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(30);
@@ -93,9 +93,9 @@ final class Agent {
 
     private final Path config;
     private final Settings settings;
-    private final ProgramAllowlist programs;
+    private final ProgramAllowlist allowlist;
     private final AgentShutdown agentShutdown;
-    private final ProgramRunner hooks;
+    private final ProgramRunner programRunner;
     private final NotifyHooks notifyHooks;
     private final AlertHook alertHook;
     private final ClusterKeys keys;
@@ -105,7 +105,7 @@ final class Agent {
     private final DefaultAdminService adminService;
     private final StepRecorder stepRecorder = new StepRecorder();
     private final SystemdNotifier systemd = new SystemdNotifier(System.getenv());
-    private final FatalErrorHandler broken;
+    private final FatalErrorHandler fatalErrorHandler;
     private final ElectionService elections;
     private volatile Optional<AdminServer> admin = Optional.empty();
     private volatile Optional<HttpListener> http = Optional.empty();
@@ -115,17 +115,17 @@ final class Agent {
         this.agentShutdown = new AgentShutdown(settings.self(), settings.clusterSpec());
         this.clusterSpecs = new ClusterSpecCache(new AgreedSpecReader(settings.self()), settings.clusterSpec());
         this.config = config;
-        this.programs = ProgramAllowlist.of(settings, config, clusterSpecs);
-        this.hooks = new ProgramRunner(programs, settings);
-        this.notifyHooks = new NotifyHooks(settings.self(), hooks);
-        NodeGateway link = new NodeGateway();
-        this.keys = new ClusterKeys(settings, link);
-        HostValidator host =
-                new HostValidator(settings, programs, hooks::find, new WitnessTrial(hooks, settings.self())::failure);
-        this.commandExecutor = new CommandExecutor(config, host, link, keys);
+        this.allowlist = ProgramAllowlist.of(settings, config, clusterSpecs);
+        this.programRunner = new ProgramRunner(allowlist, settings);
+        this.notifyHooks = new NotifyHooks(settings.self(), programRunner);
+        NodeGateway gateway = new NodeGateway();
+        this.keys = new ClusterKeys(settings, gateway);
+        HostValidator host = new HostValidator(
+                settings, allowlist, programRunner::find, new WitnessTrial(programRunner, settings.self())::failure);
+        this.commandExecutor = new CommandExecutor(config, host, gateway, keys);
         this.configReloader = commandExecutor.configReloader();
-        this.adminService = new DefaultAdminService(link, commandExecutor, stepRecorder);
-        this.alertHook = new AlertHook(settings, hooks, adminService, statusText);
+        this.adminService = new DefaultAdminService(gateway, commandExecutor, stepRecorder);
+        this.alertHook = new AlertHook(settings, programRunner, adminService, statusText);
         adminService.addProblemSource(this::localProblems);
         adminService.addProblemSource(Logging::problems);
         adminService.addProblemSource(notifyHooks::problems);
@@ -133,24 +133,24 @@ final class Agent {
         InternalErrors internalErrors = new InternalErrors(System::nanoTime);
         Threads.setFailureHandler(internalErrors::add);
         adminService.addProblemSource(internalErrors::problems);
-        this.broken = new FatalErrorHandler(
-                settings.dataDir(), this::dump, () -> admin.map(AdminServer::socket), () -> halt(BROKEN));
+        this.fatalErrorHandler = new FatalErrorHandler(
+                settings.dataDir(), this::dump, () -> admin.map(AdminServer::socket), () -> halt(INTERNAL_ERROR));
         this.elections = new ElectionService(
                 settings.self(),
                 commandExecutor.configReconciler()::requestView,
                 commandExecutor.configReconciler()::forgetFormerPermits,
-                broken);
+                fatalErrorHandler);
         adminService.setWrongTokenSource(
                 () -> http.map(HttpListener::wrongTokens).orElse(0L));
         adminService.setElectionSource(elections::report);
         commandExecutor.setElectionSource(elections::report);
         adminService.addProblemSource(elections::problems);
-        agentShutdown.orElse(EXIT_TIMEOUT, () -> {
+        agentShutdown.setHaltTimeout(EXIT_TIMEOUT, () -> {
             Events.of(EventCode.AGENT_FAILED)
                     .publish(
                             "the agent did not end within {} s, perhaps because a disk hangs: {}",
                             EXIT_TIMEOUT.toSeconds(),
-                            AgentShutdown.HELD);
+                            AgentShutdown.STILL_HELD);
             halt(LEFT_AT_ONCE);
         });
         log.info(
@@ -171,13 +171,13 @@ final class Agent {
         // acquire data. Until both have ended, no other agent may take this server's place, and
         // nobody may release the data.
         try (StateFile file = openDataDir();
-                DriverRegistry drivers = new DriverRegistry(programs.folders(), settings.dataDir());
-                AddressWatch watch = new AddressWatch(programs.folders(), settings.dataDir(), drivers);
-                hooks;
+                DriverRegistry drivers = new DriverRegistry(allowlist.folders(), settings.dataDir());
+                AddressWatch watch = new AddressWatch(allowlist.folders(), settings.dataDir(), drivers);
+                programRunner;
                 alertHook;
                 ConfigReconciler configReconciler = commandExecutor.configReconciler();
                 EventJournal events = new EventJournal(settings.dataDir());
-                ScriptRunner runner = new ScriptRunner(programs.folders())) {
+                ScriptRunner runner = new ScriptRunner(allowlist.folders())) {
             Events.recordIn(events);
             Events.of(EventCode.AGENT_STARTED)
                     .with("server", settings.self())
@@ -191,18 +191,18 @@ final class Agent {
                 elections.assumeNoEarlierPermits();
             }
             Plugins plugins = Plugins.load(settings.pluginsDir());
-            programs.storeIn(file);
+            allowlist.storeIn(file);
             notePaths();
             LastValidFile.update(config, settings);
             CompletableFuture<?> warm = Threads.supplyAsync(runner::warmUp);
-            EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, this::thread, NioIoHandler.newFactory());
+            EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, this::newNodeThread, NioIoHandler.newFactory());
             ScriptAdapter scripts = new ScriptAdapter(runner, settings.dataDir());
             NodeServices nodeServices = new NodeServices(
                     clusterSpecs,
                     scripts,
                     drivers,
                     watch,
-                    hooks,
+                    programRunner,
                     notifyHooks,
                     plugins,
                     keys,
@@ -210,20 +210,20 @@ final class Agent {
                     stepRecorder,
                     events,
                     elections.bridge(),
-                    broken,
+                    fatalErrorHandler,
                     clusterSpec -> {
-                        agentShutdown.uses(clusterSpec);
+                        agentShutdown.extendTimeoutFor(clusterSpec);
                         configReconciler.scheduleReconcile();
                     });
             warm.join();
             plugins.start(new PluginContext(adminService));
             try {
-                return live(file, group, nodeServices);
+                return runNodes(file, group, nodeServices);
             } finally {
                 elections.close();
                 http.ifPresent(HttpListener::close);
                 admin.ifPresent(AdminServer::close);
-                if (!agentShutdown.atOnce().isDone()) {
+                if (!agentShutdown.forcedExit().isDone()) {
                     plugins.stop();
                 }
             }
@@ -234,7 +234,7 @@ final class Agent {
             Thread.currentThread().interrupt();
             return LEFT_AT_ONCE;
         } finally {
-            agentShutdown.over();
+            agentShutdown.cancelTimers();
         }
     }
 
@@ -277,11 +277,11 @@ final class Agent {
         }
     }
 
-    private int live(StateFile file, EventLoopGroup group, NodeServices nodeServices)
+    private int runNodes(StateFile file, EventLoopGroup group, NodeServices nodeServices)
             throws IOException, InterruptedException {
         AgentClock clock = new AgentClock();
         while (true) {
-            Optional<PersistentState> begun = Optional.empty();
+            Optional<PersistentState> nextState = Optional.empty();
             try (RunningNode running = new RunningNode(settings, file, group, clock, nodeServices)) {
                 adminService.attach(running, nodeServices.drivers()::reports);
                 commandExecutor.configReconciler().nodeStarted();
@@ -298,7 +298,7 @@ final class Agent {
                 log.info(
                         "ready; `flip status -s {}`",
                         ShellQuoting.quoted(admin.get().socket()));
-                Optional<NodeExit> nodeExit = endingOf(running);
+                Optional<NodeExit> nodeExit = awaitExit(running);
                 if (nodeExit.isEmpty()) {
                     return LEFT_AT_ONCE;
                 }
@@ -314,8 +314,8 @@ final class Agent {
                     return HALTED;
                 }
                 if (nodeExit.get() instanceof NodeExit.StartAnew anew) {
-                    begun = Optional.of(anew.with());
-                    noteSecondWinner(running.node().node(), anew.with());
+                    nextState = Optional.of(anew.with());
+                    noteIfGaveWay(running.loop().node(), anew.with());
                 }
                 if (!running.stopAndFinishDisk()) {
                     // A write that ends late would overwrite the state of the next node.
@@ -325,19 +325,22 @@ final class Agent {
                 }
             }
             // The node has left its cluster, so its state is of no use in the next one.
-            file.setAside(ANOTHER_CLUSTER, begun.map(Wire::encodeState));
+            file.setAside(ANOTHER_CLUSTER, nextState.map(Wire::encodeState));
         }
     }
 
-    /** Only a second winner starts anew in its own cluster (W8). The node has ended, so this thread may read it. */
-    private void noteSecondWinner(Node ended, PersistentState next) {
+    /**
+     * A server starts anew in its own cluster only if both of a pair had the casting vote (W8). The node has ended, so
+     * this thread may read it.
+     */
+    private void noteIfGaveWay(Node ended, PersistentState next) {
         if (ended.view().isFormed()
                 && ended.view().clusterId() == next.knownView().clusterId()) {
             commandExecutor.configReconciler().gaveWay(ended.latestConfiguration(), next.identity());
         }
     }
 
-    /** The end of the agent would kill the run that tells of it. */
+    /** Waits for {@code notify}, because the end of the agent would kill the run that reports the stop. */
     private void awaitNotifyHooks() throws InterruptedException {
         Duration timeout = agentShutdown.notifyTimeout();
         if (!notifyHooks.awaitIdle(timeout)) {
@@ -348,9 +351,10 @@ final class Agent {
     }
 
     /** Waits for the node's end. Returns empty when the agent has to end before the node. */
-    private Optional<NodeExit> endingOf(RunningNode running) throws InterruptedException {
+    private Optional<NodeExit> awaitExit(RunningNode running) throws InterruptedException {
         try {
-            CompletableFuture.anyOf(running.nodeExit(), agentShutdown.atOnce()).get();
+            CompletableFuture.anyOf(running.nodeExit(), agentShutdown.forcedExit())
+                    .get();
             return Optional.ofNullable(running.nodeExit().getNow(null));
         } catch (ExecutionException e) {
             throw new AssertionError("these futures never fail", e);
@@ -361,12 +365,12 @@ final class Agent {
      * Asks the agent to hand everything over and leave. A second call makes it end at once. Any thread may call this.
      */
     void leave() {
-        agentShutdown.asked();
+        agentShutdown.requestStop();
     }
 
     /** Like {@link #leave}, but releases everything before the vote. */
     void leaveAtOnce() {
-        agentShutdown.askedUrgently();
+        agentShutdown.requestUrgentStop();
     }
 
     /** Reads the configuration file again. Any thread may call this. */
@@ -404,9 +408,9 @@ final class Agent {
         }
     }
 
-    private Thread thread(Runnable task) {
+    private Thread newNodeThread(Runnable task) {
         Thread thread = Threads.create("flip-node", task);
-        thread.setUncaughtExceptionHandler((where, cause) -> broken.accept(cause));
+        thread.setUncaughtExceptionHandler((where, cause) -> fatalErrorHandler.accept(cause));
         return thread;
     }
 }

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /** Entry point of the daemon: reads the settings, starts the log, and runs the agent. */
 public final class AgentMain {
     /** Exit code of a process that has met a bug. */
-    public static final int INTERNAL_ERROR = Agent.BROKEN;
+    public static final int INTERNAL_ERROR = Agent.INTERNAL_ERROR;
 
     private AgentMain() {}
 

@@ -26,18 +26,21 @@ final class AgentShutdown {
     /** Time between TERM and KILL of a script, with some reserve. */
     private static final Duration KILL_GRACE = Duration.ofSeconds(3);
 
-    /** Time in which a winner gives its vote back: an open claim, a test and the record, with a view between them. */
+    /**
+     * Time in which a server gives the casting vote back: an open claim, a test and the record, with a view between
+     * them.
+     */
     private static final Duration HANDOFF_TIME =
             WitnessRequest.Claim.TIMEOUT.plusSeconds(5).multipliedBy(3);
 
     /** Signals within this time count as one request, because a process and its group may both get one. */
     private static final Duration SIGNAL_DEBOUNCE = Duration.ofSeconds(1);
 
-    static final String HELD = "addresses or jobs may still be held here; run `flip release`";
+    static final String STILL_HELD = "addresses or jobs may still be held here; run `flip release`";
 
     private final ServerId self;
     private final LongSupplier nanoTime;
-    private final CompletableFuture<Boolean> atOnce = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> forcedExit = new CompletableFuture<>();
 
     /** Made at the start: at the time of the stop, the jar may have been overwritten. */
     private Event leave = new Event.Leave();
@@ -50,8 +53,8 @@ final class AgentShutdown {
     private Consumer<Event> node = event -> {};
     private Duration limit;
     private Duration notifyTimeout = Duration.ZERO;
-    private boolean asked;
-    private long askedAt;
+    private boolean isRequested;
+    private long requestedAtNanos;
 
     AgentShutdown(ServerId self, ClusterSpec file) {
         this(self, longestStop(self, file), System::nanoTime);
@@ -66,12 +69,13 @@ final class AgentShutdown {
     }
 
     /**
-     * Extends the time limit for a cluster spec under which data may be held here. This is done before any stop, for
-     * the same reason. The limit never gets shorter, because data of an older cluster spec may still be held.
+     * Extends the time limit for a cluster spec under which data may be held here. The limit is computed before any
+     * stop, because the jar may be overwritten by then. The limit never gets shorter, because data of an older cluster
+     * spec may still be held.
      */
-    synchronized void uses(ClusterSpec clusterSpec) {
+    synchronized void extendTimeoutFor(ClusterSpec clusterSpec) {
         Duration needed = longestStop(self, clusterSpec);
-        if (!asked && needed.compareTo(limit) > 0) {
+        if (!isRequested && needed.compareTo(limit) > 0) {
             limit = needed;
         }
         notifyTimeout = Comparators.max(notifyTimeout, longestNotify(self, clusterSpec));
@@ -86,56 +90,62 @@ final class AgentShutdown {
         return limit;
     }
 
-    /** Completed when the time is up. */
-    CompletableFuture<Boolean> atOnce() {
-        return atOnce;
+    /** Completed when the agent must end at once: after the time limit, or a second request. */
+    CompletableFuture<Boolean> forcedExit() {
+        return forcedExit;
     }
 
-    /** Sets what ends the process if it still runs so long after the time was up, for instance because a disk hangs. */
-    void orElse(Duration longest, Runnable halt) {
-        Threads.reportIfFails(atOnce.thenAccept(yes -> after(longest.toMillis(), halt)));
+    /**
+     * Sets a task that halts the process if it still runs that long after {@link #forcedExit}, as when a disk hangs.
+     */
+    void setHaltTimeout(Duration longest, Runnable halt) {
+        Threads.reportIfFails(forcedExit.thenAccept(yes -> schedule(longest.toMillis(), halt)));
     }
 
-    private void after(long millis, Runnable task) {
+    private void schedule(long millis, Runnable task) {
         Future<?> unused = timer.schedule(task, millis, TimeUnit.MILLISECONDS);
     }
 
     /** Cancels all time limits, because the agent has left. */
-    void over() {
+    void cancelTimers() {
         timer.shutdownNow();
     }
 
-    /** Takes another node, which gets this event when the agent is asked to leave. */
-    synchronized void attach(Consumer<Event> present) {
-        node = present;
-        if (asked) {
+    /** Sets the current node, which gets an event when the agent is asked to stop. */
+    synchronized void attach(Consumer<Event> receiver) {
+        node = receiver;
+        if (isRequested) {
             notifyNode();
         }
     }
 
     /** Handles a request to stop. The first one hands everything over, and a second one ends the agent at once. */
-    synchronized void asked() {
-        if (asked) {
-            askedAgain();
+    synchronized void requestStop() {
+        if (isRequested) {
+            onRepeatedRequest();
             return;
         }
-        asked = true;
-        askedAt = nanoTime.getAsLong();
+        isRequested = true;
+        requestedAtNanos = nanoTime.getAsLong();
         // The time limit is set first, so the process ends whatever goes wrong after this.
-        after(limit.toMillis(), this::tooLate);
+        schedule(limit.toMillis(), this::onTimeout);
         notifyNode();
     }
 
-    /** The same for an agent that may not live until its successors are ready. */
-    synchronized void askedUrgently() {
+    /**
+     * Handles a request to stop that releases everything first, because the agent may not live until its successors are
+     * ready.
+     */
+    synchronized void requestUrgentStop() {
         leave = leaveAtOnce;
-        asked();
+        requestStop();
     }
 
-    private void askedAgain() {
-        if (nanoTime.getAsLong() - askedAt >= SIGNAL_DEBOUNCE.toNanos()) {
-            Events.of(EventCode.AGENT_ABORTED).publish("asked again to leave: the agent ends at once, and {}", HELD);
-            atOnce.complete(true);
+    private void onRepeatedRequest() {
+        if (nanoTime.getAsLong() - requestedAtNanos >= SIGNAL_DEBOUNCE.toNanos()) {
+            Events.of(EventCode.AGENT_ABORTED)
+                    .publish("asked again to leave: the agent ends at once, and {}", STILL_HELD);
+            forcedExit.complete(true);
         }
     }
 
@@ -145,17 +155,17 @@ final class AgentShutdown {
                     .publish("asked to leave: everything is handed over, within {} s", limit.toSeconds());
             node.accept(leave);
         } catch (RuntimeException | Error e) {
-            atOnce.complete(true);
+            forcedExit.complete(true);
             Events.of(EventCode.AGENT_FAILED)
                     .publish("cannot hand anything over: {}; run `flip release`", e.toString(), e);
         }
     }
 
-    private void tooLate() {
+    private void onTimeout() {
         try {
-            Events.of(EventCode.AGENT_FAILED).publish("not left within {} s: {}", limit().toSeconds(), HELD);
+            Events.of(EventCode.AGENT_FAILED).publish("not left within {} s: {}", limit().toSeconds(), STILL_HELD);
         } finally {
-            atOnce.complete(true); // Last, because the log ends with the process.
+            forcedExit.complete(true); // Last, because the log ends with the process.
         }
     }
 

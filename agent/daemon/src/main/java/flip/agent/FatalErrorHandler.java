@@ -38,7 +38,7 @@ final class FatalErrorHandler implements Consumer<Throwable> {
     private final Runnable halt;
 
     /**
-     * Sets what will be done.
+     * Makes the handler.
      *
      * @param folder for the file with the latest events
      * @param socket of this agent, which is removed so that no command waits for an answer
@@ -56,7 +56,7 @@ final class FatalErrorHandler implements Consumer<Throwable> {
     public synchronized void accept(Throwable cause) {
         try {
             log.error("an invariant is broken, and this agent stops: {}", cause.toString(), cause);
-            Thread writer = Threads.create("flip-broken", () -> leave(cause));
+            Thread writer = Threads.create("flip-broken", () -> writeDumpAndRemoveSocket(cause));
             writer.start();
             writer.join(DUMP_TIMEOUT.toMillis());
             if (writer.isAlive()) {
@@ -71,7 +71,7 @@ final class FatalErrorHandler implements Consumer<Throwable> {
         }
     }
 
-    private void leave(Throwable cause) {
+    private void writeDumpAndRemoveSocket(Throwable cause) {
         try {
             // An error at each start would else fill the disk, which the state file needs.
             Optional<Path> file = IntStream.rangeClosed(1, MAX_DUMPS)

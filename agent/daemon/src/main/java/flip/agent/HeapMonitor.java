@@ -32,7 +32,7 @@ final class HeapMonitor {
     private volatile boolean ending;
 
     /**
-     * Watch that has not begun.
+     * Makes a monitor that waits for {@link #start}.
      *
      * @param release command that releases what the agent leaves, in a process of its own
      * @param leave begins the handover
@@ -100,7 +100,7 @@ final class HeapMonitor {
         }
     }
 
-    /** Returns the agent's own exit code, unless this watch has ended it. */
+    /** Returns the agent's own exit code, unless this monitor has ended it. */
     int exitCode(int ofAgent) {
         return ending ? Agent.LEFT_AT_ONCE : ofAgent;
     }

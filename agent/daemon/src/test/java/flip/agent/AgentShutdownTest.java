@@ -39,7 +39,7 @@ class AgentShutdownTest {
         AgentShutdown agentShutdown = new AgentShutdown(SELF, LONG, () -> now.toNanos());
 
         assertThat(limiting()).isGreaterThan(before);
-        assertThat(agentShutdown.atOnce()).isNotDone();
+        assertThat(agentShutdown.forcedExit()).isNotDone();
     }
 
     private static long limiting() {
@@ -55,9 +55,9 @@ class AgentShutdownTest {
             throw new NoClassDefFoundError("flip/systems/event/Event$Leave");
         });
 
-        agentShutdown.asked();
+        agentShutdown.requestStop();
 
-        assertThat(agentShutdown.atOnce()).isDone();
+        assertThat(agentShutdown.forcedExit()).isDone();
     }
 
     @Test
@@ -66,22 +66,22 @@ class AgentShutdownTest {
         List<Event> told = new ArrayList<>();
         agentShutdown.attach(told::add);
 
-        agentShutdown.asked();
+        agentShutdown.requestStop();
 
         assertThat(told).containsExactly(new Event.Leave());
-        await().until(() -> agentShutdown.atOnce().isDone());
+        await().until(() -> agentShutdown.forcedExit().isDone());
     }
 
     @Test
     void anAgentThatHangsWhileItEndsIsHalted() {
         AtomicBoolean halted = new AtomicBoolean();
         AgentShutdown agentShutdown = new AgentShutdown(SELF, LONG, () -> now.toNanos());
-        agentShutdown.orElse(Duration.ofMillis(50), () -> halted.set(true));
-        agentShutdown.asked();
+        agentShutdown.setHaltTimeout(Duration.ofMillis(50), () -> halted.set(true));
+        agentShutdown.requestStop();
         assertThat(halted).isFalse();
 
         now = now.plusSeconds(1);
-        agentShutdown.asked();
+        agentShutdown.requestStop();
 
         await().untilTrue(halted);
     }
@@ -90,15 +90,15 @@ class AgentShutdownTest {
     void anAgentThatHasEndedIsNotHalted() {
         AtomicBoolean halted = new AtomicBoolean();
         AgentShutdown agentShutdown = new AgentShutdown(SELF, LONG, () -> now.toNanos());
-        agentShutdown.orElse(Duration.ofMillis(50), () -> halted.set(true));
+        agentShutdown.setHaltTimeout(Duration.ofMillis(50), () -> halted.set(true));
         long before = limiting();
-        agentShutdown.asked();
+        agentShutdown.requestStop();
         now = now.plusSeconds(1);
 
-        agentShutdown.over();
-        agentShutdown.asked();
+        agentShutdown.cancelTimers();
+        agentShutdown.requestStop();
 
-        assertThat(agentShutdown.atOnce()).isDone();
+        assertThat(agentShutdown.forcedExit()).isDone();
         await().until(() -> limiting() < before);
         assertThat(halted).isFalse();
     }
@@ -106,30 +106,30 @@ class AgentShutdownTest {
     @Test
     void aSecondRequestEndsTheAgentAtOnce() {
         AgentShutdown agentShutdown = new AgentShutdown(SELF, LONG, () -> now.toNanos());
-        agentShutdown.asked();
-        assertThat(agentShutdown.atOnce()).isNotDone();
+        agentShutdown.requestStop();
+        assertThat(agentShutdown.forcedExit()).isNotDone();
 
         now = now.plusSeconds(1);
-        agentShutdown.asked();
+        agentShutdown.requestStop();
 
-        assertThat(agentShutdown.atOnce()).isDone();
+        assertThat(agentShutdown.forcedExit()).isDone();
     }
 
     @Test
     void twoSignalsAtOnceAreOneRequest() {
         AgentShutdown agentShutdown = new AgentShutdown(SELF, LONG, () -> now.toNanos());
-        agentShutdown.asked();
+        agentShutdown.requestStop();
 
         now = now.plusMillis(999);
-        agentShutdown.asked();
+        agentShutdown.requestStop();
 
-        assertThat(agentShutdown.atOnce()).isNotDone();
+        assertThat(agentShutdown.forcedExit()).isNotDone();
     }
 
     @Test
     void aNodeThatStartsDuringTheStopIsToldToo() {
         AgentShutdown agentShutdown = new AgentShutdown(SELF, LONG, () -> now.toNanos());
-        agentShutdown.asked();
+        agentShutdown.requestStop();
         List<Event> told = new ArrayList<>();
 
         agentShutdown.attach(told::add);
@@ -143,14 +143,14 @@ class AgentShutdownTest {
         AgentShutdown agentShutdown = new AgentShutdown(SELF, file);
         assertThat(agentShutdown.limit()).isEqualTo(SLACK.plus(TURN));
 
-        agentShutdown.uses(clusterSpec(9, 800));
+        agentShutdown.extendTimeoutFor(clusterSpec(9, 800));
         assertThat(agentShutdown.limit()).isEqualTo(SLACK.plus(TURN).plus(TURN));
-        agentShutdown.uses(file);
+        agentShutdown.extendTimeoutFor(file);
         assertThat(agentShutdown.limit())
                 .as("what the other has raised may still be here")
                 .isEqualTo(SLACK.plus(TURN).plus(TURN));
-        agentShutdown.asked();
-        agentShutdown.uses(clusterSpec(17, 800));
+        agentShutdown.requestStop();
+        agentShutdown.extendTimeoutFor(clusterSpec(17, 800));
 
         assertThat(agentShutdown.limit())
                 .as("as it was told")

@@ -4,10 +4,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/**
- * Answers what the management socket asks of the agent. Callers wait for each answer, so the event loop of the node
- * must not call.
- */
+/** The operations of the management API. Callers wait for each answer, so the event loop of the node must not call. */
 public interface AdminService {
     /** Reports the latest snapshot of this server, with its age. Never waits for the node. */
     StatusReport status();

@@ -42,7 +42,7 @@ public record CommandResponse(
         return new CommandResponse(PREVIEW, revision, message, "", List.of(), moves, warnings, List.of(), true, "");
     }
 
-    /** The same answer, for a command that has not got further than the message says. */
+    /** Returns a copy that is marked as incomplete, with the reason as its message. */
     public CommandResponse incomplete(String why) {
         return new CommandResponse(
                 outcome, revision, why, undo, differences, moves, warnings, restartNeeded, false, operation);

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param to empty while no server can take the data
  * @param reason the cause in words, such as "web1 is down"
  * @param startedAt when the former owner stopped to serve the data
- * @param endedAt when the new owner had all the data; null while they are on nobody. If the gap is not known, the time
- *     of the last known step
+ * @param endedAt when the new owner had all the data; null while they are on no server. If the gap is not known, the
+ *     time of the last known step
  * @param gapMs time between these two; null before the end, and if this server missed a part
  * @param estimated whether the start or the end of the gap is known only from another server
  * @param steps oldest first

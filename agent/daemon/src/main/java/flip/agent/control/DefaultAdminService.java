@@ -50,7 +50,7 @@ import java.util.function.Supplier;
 /** Answers what the management socket asks. Readers get the latest snapshot of the node. */
 public final class DefaultAdminService implements AdminService {
 
-    private final NodeGateway link;
+    private final NodeGateway gateway;
     private final CommandExecutor commandExecutor;
     private final StepRecorder stepRecorder;
     private final MoveCounter moves = new MoveCounter();
@@ -62,28 +62,31 @@ public final class DefaultAdminService implements AdminService {
     private volatile Supplier<Map<String, DriverStatus>> drivers = Map::of;
     private volatile Supplier<ElectionReport> elections = () -> ElectionReport.NONE;
 
-    /** Begins without a node. */
-    public DefaultAdminService(NodeGateway link, CommandExecutor commandExecutor, StepRecorder stepRecorder) {
-        this.link = link;
+    /** Makes a service that has no node until one is attached. */
+    public DefaultAdminService(NodeGateway gateway, CommandExecutor commandExecutor, StepRecorder stepRecorder) {
+        this.gateway = gateway;
         this.commandExecutor = commandExecutor;
         this.stepRecorder = stepRecorder;
     }
 
-    /** Adds a source of problems and warnings to the status. Any thread asks it, and often, so it must be quick. */
+    /**
+     * Adds a source of problems and warnings to the status. The source is called often and on any thread, so it must be
+     * quick.
+     */
     public void addProblemSource(Supplier<List<Problem>> source) {
         statusReader.addProblemSource(source);
     }
 
-    /** Takes another node, with its drivers, to answer for. */
-    public void attach(RunningNode present, Supplier<Map<String, DriverStatus>> states) {
+    /** Sets the node, and the source of its drivers' states, that later answers are about. */
+    public void attach(RunningNode running, Supplier<Map<String, DriverStatus>> states) {
         drivers = states;
-        link.attach(present);
+        gateway.attach(running);
         commandExecutor.configReconciler().scheduleReconcile();
     }
 
     @Override
     public StatusReport status() {
-        return statusReader.read(link.running(), drivers, elections);
+        return statusReader.read(gateway.running(), drivers, elections);
     }
 
     /** Sets the source of reports on elections, which must not block. */
@@ -98,7 +101,7 @@ public final class DefaultAdminService implements AdminService {
 
     @Override
     public String plan(List<String> down, List<String> up) {
-        NodeSnapshot snapshot = link.running().snapshot();
+        NodeSnapshot snapshot = gateway.running().snapshot();
         return PlanPreview.answer(snapshot.clusterSpec(), snapshot.view(), down, up)
                 .toJson();
     }
@@ -153,7 +156,7 @@ public final class DefaultAdminService implements AdminService {
         return exporter.get().scrape(accept);
     }
 
-    /** Sets who counts the HTTP requests with a wrong token. */
+    /** Sets the counter of the HTTP requests with a wrong token. */
     public void setWrongTokenSource(LongSupplier source) {
         wrongTokenSource = source;
     }
@@ -164,10 +167,10 @@ public final class DefaultAdminService implements AdminService {
 
     @Override
     public byte[] dump() {
-        return link.query(present -> dumped()); // Between two steps.
+        return gateway.query(running -> writeDump()); // On the event loop, so that no step is half recorded.
     }
 
-    private byte[] dumped() {
+    private byte[] writeDump() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try {
             stepRecorder.write(bytes, FlipVersion.ofJar(), "an operator asked for it");
@@ -185,16 +188,16 @@ public final class DefaultAdminService implements AdminService {
                 .map(DefaultAdminService::lostServer)
                 .collect(ImmutableSortedSet.toImmutableSortedSet(ServerId::compareTo));
         boolean usesTokens = usesTokens();
-        return link.query(present -> {
-            Optional<String> refusal = present.node().node().whyNotRecover(ids);
+        return gateway.query(running -> {
+            Optional<String> refusal = running.loop().node().whyNotRecover(ids);
             if (refusal.isPresent()) {
                 return RecoveryReport.refused(refusal.get());
             }
             // In a task of its own: an error in a step must stop the agent.
-            present.node().execute(() -> present.node().dispatch(new Event.Recover(ids, floor)));
+            running.loop().execute(() -> running.loop().dispatch(new Event.Recover(ids, floor)));
             return report(
                     new RecoveryOutcome(RecoveryOutcome.State.ASKING, "the order was taken"),
-                    present.node().node(),
+                    running.loop().node(),
                     usesTokens);
         });
     }
@@ -202,8 +205,8 @@ public final class DefaultAdminService implements AdminService {
     @Override
     public RecoveryReport recovery() {
         boolean usesTokens = usesTokens();
-        return link.query(present ->
-                report(present.node().node().recovery(), present.node().node(), usesTokens));
+        return gateway.query(running ->
+                report(running.loop().node().recovery(), running.loop().node(), usesTokens));
     }
 
     private static RecoveryReport report(RecoveryOutcome outcome, Node node, boolean usesTokens) {
@@ -211,7 +214,7 @@ public final class DefaultAdminService implements AdminService {
     }
 
     private boolean usesTokens() {
-        return FencingTokens.mayBeUsed(link.running().snapshot().clusterSpec(), elections.get());
+        return FencingTokens.mayBeUsed(gateway.running().snapshot().clusterSpec(), elections.get());
     }
 
     private static ServerId lostServer(String id) {

@@ -26,13 +26,13 @@ import org.slf4j.LoggerFactory;
 final class Driver implements ResidentProgram {
 
     /**
-     * Longest pause before the next question for the clock, while something is held. With pings every second, a lease
-     * comes before that. The timer then also serves the first look for the answer.
+     * Longest time between two {@code clock} requests, while something is held. With pings every second, a lease comes
+     * before that. The same timer then serves the first poll for the answer.
      */
-    private static final Duration CLOCK_PAUSE = Duration.ofMillis(1040);
+    private static final Duration CLOCK_POLL_PERIOD = Duration.ofMillis(1040);
 
-    /** Pause while nothing is held. */
-    private static final Duration IDLE_PAUSE = Duration.ofSeconds(5);
+    /** Time between two {@code clock} requests while nothing is held. */
+    private static final Duration IDLE_POLL_PERIOD = Duration.ofSeconds(5);
 
     /** A request, and the word in {@code hello} by which a driver offers it. */
     private static final String SUSPEND = "suspend";
@@ -41,7 +41,7 @@ final class Driver implements ResidentProgram {
 
     private final String name;
     private final Duration replyTimeout;
-    private final List<Directive> orders = new ArrayList<>();
+    private final List<Directive> directives = new ArrayList<>();
     private final DriverRequests requests = new DriverRequests();
     private final DriverHoldings held = new DriverHoldings();
     private final DriverLeases leases = new DriverLeases();
@@ -93,16 +93,16 @@ final class Driver implements ResidentProgram {
                 name,
                 replyTimeout,
                 request -> sendLine(requests.send(request, System.nanoTime())),
-                fault -> orders.add(new Directive.Replace(fault, false)));
+                fault -> directives.add(new Directive.Replace(fault, false)));
     }
 
-    /** Names who gets the events of this driver. */
-    void node(Consumer<Event> told) {
-        node = told;
+    /** Sets the receiver of this driver's events. */
+    void setListener(Consumer<Event> listener) {
+        node = listener;
         if (ready) {
             node.accept(new Event.DriverStarted(name));
         }
-        will.node(told);
+        will.setListener(listener);
     }
 
     DriverLastWill will() {
@@ -184,7 +184,7 @@ final class Driver implements ResidentProgram {
     /** Fails everything, because the agent stops. */
     void close() {
         closed = true;
-        will.ends(); // Before its requests fail: a driver that owes the will back does not hang.
+        will.onExit(); // Before its requests fail: a driver that owes the will back does not hang.
         held.forget();
         requests.failSent("the agent is stopping", run -> false);
         requests.failWaiting("the agent is stopping", run -> false);
@@ -198,8 +198,8 @@ final class Driver implements ResidentProgram {
         if (wanted.orElse(false) || !requests.isIdle()) {
             return wasReady || requests.isAnyDownWaiting() ? Demand.RUN_SOON : Demand.RUN;
         }
-        boolean needless = wanted.isPresent() && held.isEmpty() && !will.isHandedOver();
-        return needless ? Demand.NONE : Demand.OPTIONAL;
+        boolean isUnneeded = wanted.isPresent() && held.isEmpty() && !will.isHandedOver();
+        return isUnneeded ? Demand.NONE : Demand.OPTIONAL;
     }
 
     @Override
@@ -214,7 +214,7 @@ final class Driver implements ResidentProgram {
     public void onHello(String words, long nowNanos) {
         outputClosed = false;
         leases.begin();
-        will.begins(words);
+        will.onHello(words);
         List<String> offers = List.of(words.split(" ", -1));
         offersSuspend = offers.contains(SUSPEND);
         offersKernelLease = offers.contains("kernel_lease=nftables");
@@ -228,44 +228,47 @@ final class Driver implements ResidentProgram {
         DriverRequest request = DriverRequest.of("clock", answer -> {
             confirmedLeaseEndMillis = renewedUntilMillis;
             confirmedLeaseEndNanos = renewedUntil;
-            clockTold(answer);
+            onClockReply(answer);
         });
         requests.limit(request, limit);
         sendLine(requests.send(request, nowNanos));
     }
 
     private void sendLine(String line) {
-        orders.add(new Directive.Send(line));
+        directives.add(new Directive.Send(line));
     }
 
-    private void clockTold(DriverMessage.Answer answer) {
+    private void onClockReply(DriverMessage.Answer answer) {
         long now = System.nanoTime();
         if (answer.isOfAgent()) {
             return; // The process is gone.
         }
-        if (!answer.ok() || !leases.clockTold(answer.rest(), now)) {
+        if (!answer.ok() || !leases.setClock(answer.rest(), now)) {
             // A driver that does not know its leases would hold its data for ever.
             String fault = "does not tell its clock: " + DriverMessage.shown(answer.rest());
-            orders.add(new Directive.Replace(fault, false));
+            directives.add(new Directive.Replace(fault, false));
             return;
         }
-        nextClockNanos = Optional.of(now + (held.isEmpty() ? IDLE_PAUSE.toNanos() : pause(now)));
+        nextClockNanos = Optional.of(now + (held.isEmpty() ? IDLE_POLL_PERIOD.toNanos() : clockPollDelay(now)));
         if (!ready) {
             ready = true;
             wasReady = true;
-            orders.add(new Directive.Ready());
+            directives.add(new Directive.Ready());
             guardLine.ifPresent(this::sendLine);
             leases.all(now).forEach(this::sendLine); // A renewal comes before the alive that needs it.
             node.accept(new Event.DriverStarted(name));
-            will.ready();
+            will.onReady();
         }
     }
 
-    /** Pause after which a missing answer is still noticed before the lease ends, if it can be. */
-    private long pause(long now) {
+    /**
+     * Returns the delay of the next {@code clock} request. If possible, a missing answer is then noticed before the
+     * lease ends.
+     */
+    private long clockPollDelay(long now) {
         long answer = answerLimit.toNanos();
         long left = leaseEndNanos - now - answer * 7 / 5;
-        return Math.min(CLOCK_PAUSE.toNanos(), Math.max(answer / 2, left));
+        return Math.min(CLOCK_POLL_PERIOD.toNanos(), Math.max(answer / 2, left));
     }
 
     @Override
@@ -294,9 +297,9 @@ final class Driver implements ResidentProgram {
     }
 
     @Override
-    public List<Directive> due(long nowNanos, String trouble) {
-        Optional<Directive> replace = requests.overdue(nowNanos, trouble, () -> spareUntil(nowNanos));
-        replace.ifPresent(orders::add);
+    public List<Directive> due(long nowNanos, String problem) {
+        Optional<Directive> replace = requests.overdue(nowNanos, problem, () -> killDeferredUntil(nowNanos));
+        replace.ifPresent(directives::add);
         if (nextClockNanos.filter(at -> nowNanos - at >= 0).isPresent()) {
             // A driver that hangs is killed, because its data must be released before the lease
             // ends.
@@ -308,16 +311,16 @@ final class Driver implements ResidentProgram {
         while (ready && !fallback.isRunning() && replace.isEmpty() && requests.isAnyWaiting()) {
             send(requests.next(), nowNanos);
         }
-        List<Directive> due = List.copyOf(orders);
-        orders.clear();
+        List<Directive> due = List.copyOf(directives);
+        directives.clear();
         return due;
     }
 
     /**
-     * A kill moves the addresses. Under a kernel lease they are served until that ends, and are silent afterwards. So a
-     * process that only stalls gets that time.
+     * Returns until when a silent process need not be killed. A kill would move the addresses. A kernel lease silences
+     * them in time anyway, so a stalled process may recover until its end.
      */
-    private long spareUntil(long nowNanos) {
+    private long killDeferredUntil(long nowNanos) {
         if (!ready || !offersKernelLease || !fallback.isAllUnderKernelLease()) {
             return nowNanos;
         }
@@ -335,7 +338,7 @@ final class Driver implements ResidentProgram {
             request.run().ifPresent(fallback::onSent);
             sendLine(requests.send(request, nowNanos));
         } else {
-            request.refuseUnleased("driver %s is not asked: %s".formatted(name, DriverLeases.NONE));
+            request.refuseUnleased("driver %s is not asked: %s".formatted(name, DriverLeases.NO_LEASE_REASON));
         }
     }
 
@@ -358,7 +361,7 @@ final class Driver implements ResidentProgram {
         wasReady = ready;
         ready = false;
         nextClockNanos = Optional.empty();
-        will.ends();
+        will.onExit();
         fallback.forgetResults();
         requests.failSent(reason, fallback::covers);
         held.allLost(reason);

@@ -63,13 +63,13 @@ final class DriverHoldings {
     }
 
     private void lost(DatumName datum, String reason) {
-        Optional.ofNullable(held.remove(datum)).ifPresent(told -> told.accept(reason));
+        Optional.ofNullable(held.remove(datum)).ifPresent(callback -> callback.accept(reason));
     }
 
     void allLost(String reason) {
         List<Consumer<String>> lost = List.copyOf(held.values());
         held.clear();
-        lost.forEach(told -> told.accept(reason));
+        lost.forEach(callback -> callback.accept(reason));
     }
 
     /** Drops all callbacks. */

@@ -20,15 +20,15 @@ final class DriverLastWill {
 
     private final String driver;
     private final Duration replyTimeout;
-    private final Consumer<DriverRequest> asks;
-    private final Consumer<String> replaces;
+    private final Consumer<DriverRequest> sendRequest;
+    private final Consumer<String> replaceProcess;
     private Consumer<Event> node = event -> {};
 
     /** Whether the present process can send a last will. */
-    private boolean able;
+    private boolean isSupported;
 
     /** Whether the node knows a process that is ready. */
-    private boolean known;
+    private boolean isReady;
 
     /** Whether a process may have a last will. */
     private boolean handedOver;
@@ -37,79 +37,83 @@ final class DriverLastWill {
     private boolean acknowledged;
 
     /** Whether an answer to a handover is due. */
-    private boolean asked;
+    private boolean isReplyPending;
 
     /** Newest last will, while an earlier one has no answer. So a busy driver owes only one answer. */
     private Optional<String> next = Optional.empty();
 
     /** Whether the log already says that this driver takes no last will. */
-    private boolean complained;
+    private boolean isRefusalLogged;
 
     /** Ended processes that the node has not processed yet. */
-    private int endsNotTakenIn;
+    private int unacknowledgedExits;
 
     /**
      * Last will of one driver.
      *
-     * @param asks sends a request to the process
-     * @param replaces called with the reason to replace the process
+     * @param sendRequest sends a request to the process
+     * @param replaceProcess called with the reason to replace the process
      */
-    DriverLastWill(String driver, Duration replyTimeout, Consumer<DriverRequest> asks, Consumer<String> replaces) {
+    DriverLastWill(
+            String driver,
+            Duration replyTimeout,
+            Consumer<DriverRequest> sendRequest,
+            Consumer<String> replaceProcess) {
         this.driver = driver;
         this.replyTimeout = replyTimeout;
-        this.asks = asks;
-        this.replaces = replaces;
+        this.sendRequest = sendRequest;
+        this.replaceProcess = replaceProcess;
     }
 
     /** Connects another node, which is told what is ready. */
-    void node(Consumer<Event> told) {
-        node = told;
+    void setListener(Consumer<Event> listener) {
+        node = listener;
         next = Optional.empty();
-        endsNotTakenIn = 0;
-        if (known) {
+        unacknowledgedExits = 0;
+        if (isReady) {
             node.accept(new Event.DriverReady(driver));
         }
     }
 
     /** A new process has said what it can do. It has no last will yet. */
-    void begins(String words) {
-        able = List.of(words.split(" ")).contains(WORD);
+    void onHello(String words) {
+        isSupported = List.of(words.split(" ")).contains(WORD);
         handedOver = false;
         acknowledged = false;
-        asked = false;
+        isReplyPending = false;
         next = Optional.empty();
     }
 
     /** Notes that the process takes requests. */
-    void ready() {
-        if (able) {
-            known = true;
+    void onReady() {
+        if (isSupported) {
+            isReady = true;
             node.accept(new Event.DriverReady(driver));
         }
     }
 
     /** Notes that the process has ended, or that its input is about to be closed. It then sends its last will. */
-    void ends() {
-        if (known) {
-            known = false;
-            endsNotTakenIn++;
+    void onExit() {
+        if (isReady) {
+            isReady = false;
+            unacknowledgedExits++;
             node.accept(new Event.DriverEnded(driver));
         }
     }
 
     /** Notes that the node has processed the end of one process. */
     void acknowledgeExit() {
-        endsNotTakenIn = Math.max(0, endsNotTakenIn - 1);
+        unacknowledgedExits = Math.max(0, unacknowledgedExits - 1);
     }
 
     /** Returns whether the node has processed the end of every ended process. */
     boolean isNodeUpToDate() {
-        return endsNotTakenIn == 0;
+        return unacknowledgedExits == 0;
     }
 
     /** Returns whether the process that runs is the one that the node takes for ready. */
-    private boolean isAddressed() {
-        return known && isNodeUpToDate();
+    private boolean isCurrentProcessReady() {
+        return isReady && isNodeUpToDate();
     }
 
     /** Returns whether a process may have a last will. */
@@ -119,45 +123,45 @@ final class DriverLastWill {
 
     /** Returns whether the node's process has confirmed its last will. */
     boolean isAcknowledged() {
-        return known && acknowledged;
+        return isReady && acknowledged;
     }
 
     /** Hands a last will to the process, as ADDRESS PORT HEX for each receiver. */
     void handOver(String receivers) {
-        if (isAddressed() && asked) {
+        if (isCurrentProcessReady() && isReplyPending) {
             next = Optional.of(receivers);
-        } else if (isAddressed()) {
-            asked = true;
+        } else if (isCurrentProcessReady()) {
+            isReplyPending = true;
             handedOver = true;
-            asks.accept(DriverRequest.of(WORD + " " + receivers, this::handOverAnswered));
+            sendRequest.accept(DriverRequest.of(WORD + " " + receivers, this::handOverAnswered));
         }
     }
 
     private void handOverAnswered(DriverMessage.Answer answer) {
-        asked = false;
+        isReplyPending = false;
         if (answer.ok()) {
-            took();
-        } else if (known) {
+            onAccepted();
+        } else if (isReady) {
             handedOver = acknowledged; // The one before still counts, if there was one.
-            refused(DriverMessage.shown(answer.rest()));
+            onRefused(DriverMessage.shown(answer.rest()));
         }
         Optional<String> newest = next;
         next = Optional.empty();
         newest.ifPresent(this::handOver);
     }
 
-    private void took() {
-        if (!acknowledged || complained) {
+    private void onAccepted() {
+        if (!acknowledged || isRefusalLogged) {
             log.info("driver {} has the last will: if this agent dies, others take over at once", driver);
         }
         acknowledged = true;
-        complained = false;
+        isRefusalLogged = false;
     }
 
     /** Logs the first refusal only, because the last will is offered again and again. */
-    private void refused(String why) {
-        if (!complained) {
-            complained = true;
+    private void onRefused(String why) {
+        if (!isRefusalLogged) {
+            isRefusalLogged = true;
             log.warn("driver {} does not take the last will: {}", driver, why);
         }
     }
@@ -165,10 +169,10 @@ final class DriverLastWill {
     /** Asks the process to give its last will back. A process that does not may have sent it. */
     void takeBack() {
         next = Optional.empty();
-        if (isAddressed()) {
+        if (isCurrentProcessReady()) {
             DriverRequest request = DriverRequest.of("nowill", this::takeBackAnswered);
             request.limits().add(ReplyDeadline.prompt(replyTimeout, false, System.nanoTime()));
-            asks.accept(request);
+            sendRequest.accept(request);
         }
     }
 
@@ -178,8 +182,8 @@ final class DriverLastWill {
             acknowledged = false;
             log.info("driver {} has no last will any more", driver);
             node.accept(new Event.WillTakenBack(driver));
-        } else if (known) {
-            replaces.accept("does not give the last will back: " + DriverMessage.shown(answer.rest()));
+        } else if (isReady) {
+            replaceProcess.accept("does not give the last will back: " + DriverMessage.shown(answer.rest()));
         }
     }
 }

@@ -12,47 +12,50 @@ import java.util.TreeMap;
  */
 final class DriverLeases {
     /** Reason for a refusal. */
-    static final String NONE = "the lease of the system is over, or not known to it";
+    static final String NO_LEASE_REASON = "the lease of the system is over, or not known to it";
 
-    private static final double NANOS_IN_A_MILLISECOND = 1e6;
+    private static final double NANOS_PER_MILLI = 1e6;
 
     private final Map<String, Long> untilNanos = new TreeMap<>();
 
     /** Leases that this process was told of. */
-    private final Map<String, Long> toldNanos = new TreeMap<>();
+    private final Map<String, Long> sentUntilNanos = new TreeMap<>();
 
-    private boolean known;
-    private double itsMillis;
-    private long oursNanos;
+    private boolean isClockKnown;
+    private double driverClockMillis;
+    private long agentClockNanos;
 
     /** Begins with a new process, which knows no lease and may have another clock. */
     void begin() {
-        known = false;
-        toldNanos.clear();
+        isClockKnown = false;
+        sentUntilNanos.clear();
     }
 
-    /** Takes an answer to {@code clock}, which was sent before this moment. Returns whether it can be a clock. */
-    boolean clockTold(String millis, long nanoTime) {
+    /**
+     * Takes an answer to {@code clock}, which was sent before this moment. Returns false if the answer is no valid
+     * time.
+     */
+    boolean setClock(String millis, long nanoTime) {
         try {
-            double told = Double.parseDouble(millis);
-            known = told >= 0 && told < Long.MAX_VALUE / NANOS_IN_A_MILLISECOND;
-            itsMillis = told;
-            oursNanos = nanoTime;
+            double parsed = Double.parseDouble(millis);
+            isClockKnown = parsed >= 0 && parsed < Long.MAX_VALUE / NANOS_PER_MILLI;
+            driverClockMillis = parsed;
+            agentClockNanos = nanoTime;
         } catch (NumberFormatException e) {
-            known = false;
+            isClockKnown = false;
         }
-        return known;
+        return isClockKnown;
     }
 
     /** Returns the line that renews a lease. Empty while the driver's clock is not known. */
     Optional<String> renewed(String system, long until) {
         untilNanos.put(system, until);
-        return known ? Optional.of(line(system, until)) : Optional.empty();
+        return isClockKnown ? Optional.of(line(system, until)) : Optional.empty();
     }
 
     /** Returns the lines for all leases that have not ended. */
     List<String> all(long nanoTime) {
-        if (!known) {
+        if (!isClockKnown) {
             return List.of();
         }
         return untilNanos.entrySet().stream()
@@ -64,14 +67,14 @@ final class DriverLeases {
     /** Returns whether a request needs no lease, or has one that this process knows of. */
     boolean allow(DriverRequest request, long nanoTime) {
         return request.leased()
-                .map(toldNanos::get)
+                .map(sentUntilNanos::get)
                 .map(until -> until - nanoTime > 0)
                 .orElse(request.leased().isEmpty());
     }
 
     private String line(String system, long until) {
-        toldNanos.put(system, until);
-        double its = itsMillis + (until - oursNanos) / NANOS_IN_A_MILLISECOND;
-        return "renew " + PercentEncoding.encode(system) + " " + Math.max(0, (long) Math.floor(its));
+        sentUntilNanos.put(system, until);
+        double driverMillis = driverClockMillis + (until - agentClockNanos) / NANOS_PER_MILLI;
+        return "renew " + PercentEncoding.encode(system) + " " + Math.max(0, (long) Math.floor(driverMillis));
     }
 }

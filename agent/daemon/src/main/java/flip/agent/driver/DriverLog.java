@@ -23,26 +23,26 @@ final class DriverLog {
     }
 
     /** Logs the hello of a process. */
-    void greeted(long pid, String words) {
+    void logHello(long pid, String words) {
         log.info("{}, process {}, is ready: {}", name, pid, words);
     }
 
     /** Logs a line from standard error. */
-    void complained(String line) {
-        if (hasPlace()) {
+    void logErrorLine(String line) {
+        if (isWithinRate()) {
             log.info("{} says: {}", name, TextSanitizer.printable(line));
         }
     }
 
     /** Logs a line from standard output that has no effect: a refusal, or one of no protocol. */
-    void strange(String line) {
-        if (hasPlace()) {
+    void logUnexpected(String line) {
+        if (isWithinRate()) {
             String verb = line.startsWith("refused ") ? "has" : "says what is not understood:";
             log.warn("{} {} {}", name, verb, DriverMessage.shown(line));
         }
     }
 
-    private synchronized boolean hasPlace() {
+    private synchronized boolean isWithinRate() {
         Moment now = new Moment(System.nanoTime());
         if (lines.tryAcquire(now)) {
             return true;

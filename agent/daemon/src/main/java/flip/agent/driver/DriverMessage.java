@@ -78,7 +78,7 @@ public sealed interface DriverMessage {
     /** Answer to the question whether another host has an address: none has. */
     record Free(String system, String datum) implements DriverMessage {}
 
-    /** The other answer to it. */
+    /** Answer to the same question as {@link Free}: the host with that hardware address has. */
     record Used(String system, String datum, String hardware) implements DriverMessage {}
 
     /** Somebody removed an address that the watch observes. */
@@ -96,13 +96,13 @@ public sealed interface DriverMessage {
     /** The watch has something to announce, and asks for how long it may. */
     record Lease() implements DriverMessage {}
 
-    /** Answer of the watch to a look. */
+    /** Answer of the watch to {@code echo}, which shows that it does not hang. */
     record Echo() implements DriverMessage {}
 
     /** Line that is in no protocol. */
     record Unknown(String line) implements DriverMessage {}
 
-    /** Has room for a cause with a path, and for the remedy after it. */
+    /** Most characters of a driver's text that are shown. That is enough for a cause with a path, and its remedy. */
     int MAX_SHOWN_LENGTH = 500;
 
     /** Pattern of a list of contacts. */
@@ -145,8 +145,8 @@ public sealed interface DriverMessage {
             Syntax.of("hears (\\S+)", line -> new Hears(line.group(1))));
 
     /** Message that a line means. The line may end with a carriage return. */
-    static DriverMessage of(String told) {
-        String line = told.endsWith("\r") ? told.substring(0, told.length() - 1) : told;
+    static DriverMessage of(String received) {
+        String line = received.endsWith("\r") ? received.substring(0, received.length() - 1) : received;
         for (Syntax syntax : ALL) {
             Matcher matcher = syntax.pattern().matcher(line);
             if (matcher.matches()) {

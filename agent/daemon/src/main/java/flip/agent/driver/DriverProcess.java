@@ -33,7 +33,7 @@ public final class DriverProcess {
     static final int MAX_LINE_BYTES = 1 << 20;
 
     /** Longest line on standard error. */
-    private static final int MAX_COMPLAINT_BYTES = 1024;
+    private static final int MAX_ERROR_LINE_BYTES = 1024;
 
     private static final int BUFFER_BYTES = 8192;
 
@@ -118,7 +118,7 @@ public final class DriverProcess {
     /** Reports all events to the listener from now on. */
     void begin(String name, Listener listener) {
         Thread reader = thread(name + "-answers", () -> readAnswers(listener));
-        Thread errors = thread(name + "-errors", () -> readComplaints(listener));
+        Thread errors = thread(name + "-errors", () -> readErrors(listener));
         errors.start();
         thread(name + "-requests", this::write).start();
         reader.start();
@@ -219,7 +219,7 @@ public final class DriverProcess {
             }
         });
         listener.onOutputClosed(this);
-        closeInput(); // Who says nothing any more is asked for nothing any more.
+        closeInput(); // A process without output cannot answer, so it is told to end.
         try {
             if (!awaitEnd(GRACE.toMillis())) {
                 kill();
@@ -229,8 +229,8 @@ public final class DriverProcess {
         }
     }
 
-    private void readComplaints(Listener listener) {
-        read(process.getErrorStream(), MAX_COMPLAINT_BYTES, listener::onErrorLine);
+    private void readErrors(Listener listener) {
+        read(process.getErrorStream(), MAX_ERROR_LINE_BYTES, listener::onErrorLine);
     }
 
     private static void read(InputStream stream, int maxLineBytes, Consumer<String> sink) {

@@ -35,18 +35,18 @@ public final class DriverRegistry implements AutoCloseable {
     private final Map<String, Supervisor<Driver>> drivers = new TreeMap<>();
 
     /** Drivers that should run. Empty until the first call of {@link #use}. */
-    private Optional<DriverDemand> wish = Optional.empty();
+    private Optional<DriverDemand> demand = Optional.empty();
 
     private Consumer<Event> node = event -> {};
 
     private record DriverDemand(Set<String> names, Duration answerLimit) {
-        void tell(String name, Supervisor<Driver> driver) {
+        void applyTo(String name, Supervisor<Driver> driver) {
             driver.update(it -> it.setWanted(names.contains(name), answerLimit));
         }
     }
 
     /**
-     * Registry without a process.
+     * Makes a registry. No process starts yet.
      *
      * @param folders folders in which drivers are searched, like scripts
      * @param dataDir folder of the lock files
@@ -68,15 +68,15 @@ public final class DriverRegistry implements AutoCloseable {
      */
     public synchronized void use(Set<String> names, Duration answerLimit) {
         DriverDemand next = new DriverDemand(Set.copyOf(names), answerLimit);
-        wish = Optional.of(next);
-        names.forEach(this::named);
-        drivers.forEach(next::tell);
+        demand = Optional.of(next);
+        names.forEach(this::supervisorOf);
+        drivers.forEach(next::applyTo);
     }
 
     /** Tells the guard in force to the driver of jobs, if {@link #use} has ever named it. */
     public synchronized void setJobGuard(Duration guard) {
         if (drivers.containsKey(ResourceAgent.JOBS)) {
-            named(ResourceAgent.JOBS).update(it -> it.guard(guard));
+            supervisorOf(ResourceAgent.JOBS).update(it -> it.guard(guard));
         }
     }
 
@@ -88,7 +88,7 @@ public final class DriverRegistry implements AutoCloseable {
      *     here; must not block
      */
     public synchronized void run(Run run, Consumer<RunOutcome> ended, Consumer<String> lost) {
-        named(run.script()).update(driver -> driver.run(run, ended, lost, System.nanoTime()));
+        supervisorOf(run.script()).update(driver -> driver.run(run, ended, lost, System.nanoTime()));
     }
 
     /**
@@ -96,12 +96,12 @@ public final class DriverRegistry implements AutoCloseable {
      * them, unless {@link #endSuspension} comes before.
      */
     public synchronized void suspend(Run down, Consumer<RunOutcome> ended) {
-        named(down.script()).update(driver -> driver.suspend(down, ended, System.nanoTime()));
+        supervisorOf(down.script()).update(driver -> driver.suspend(down, ended, System.nanoTime()));
     }
 
     /** Ends the connections that {@link #suspend} has kept. */
     public synchronized void endSuspension(Run down) {
-        named(down.script()).update(driver -> driver.endSuspension(down, System.nanoTime()));
+        supervisorOf(down.script()).update(driver -> driver.endSuspension(down, System.nanoTime()));
     }
 
     /** Ends a run early, after the grace period. Returns whether there was such a run. */
@@ -120,7 +120,7 @@ public final class DriverRegistry implements AutoCloseable {
 
     /** Sets the end of a system's lease in a driver, on {@link System#nanoTime}. */
     public synchronized void renew(String driver, String system, long untilNanos) {
-        named(driver).update(it -> it.renew(system, untilNanos, System.nanoTime()));
+        supervisorOf(driver).update(it -> it.renew(system, untilNanos, System.nanoTime()));
     }
 
     /** Reports the state of each driver by name. */
@@ -134,14 +134,14 @@ public final class DriverRegistry implements AutoCloseable {
     }
 
     /** Tells a node from now on which drivers can send a last will, and which have ended. */
-    public synchronized void setListener(Consumer<Event> told) {
-        node = told;
-        drivers.values().forEach(driver -> driver.update(it -> it.node(told)));
+    public synchronized void setListener(Consumer<Event> listener) {
+        node = listener;
+        drivers.values().forEach(driver -> driver.update(it -> it.setListener(listener)));
     }
 
     /** Notes that the node has processed the end of a driver's process. */
     public synchronized void acknowledgeExit(String driver) {
-        named(driver).update(it -> it.will().acknowledgeExit());
+        supervisorOf(driver).update(it -> it.will().acknowledgeExit());
     }
 
     /**
@@ -150,12 +150,12 @@ public final class DriverRegistry implements AutoCloseable {
      * @param receivers ADDRESS PORT HEX for each receiver
      */
     public synchronized void handOver(String driver, String receivers) {
-        named(driver).update(it -> it.will().handOver(receivers));
+        supervisorOf(driver).update(it -> it.will().handOver(receivers));
     }
 
     /** Asks for the last will; {@link Event.WillTakenBack} or {@link Event.DriverEnded} follows. */
     public synchronized void takeBack(String driver) {
-        named(driver).update(it -> it.will().takeBack());
+        supervisorOf(driver).update(it -> it.will().takeBack());
     }
 
     /**
@@ -171,11 +171,11 @@ public final class DriverRegistry implements AutoCloseable {
     }
 
     private synchronized Optional<Supervisor<Driver>> addressDriver() {
-        return wish.stream()
+        return demand.stream()
                 .flatMap(it -> it.names().stream())
                 .filter(name -> name.contains("ip_driver"))
                 .findFirst()
-                .map(this::named);
+                .map(this::supervisorOf);
     }
 
     /** Closes the input of all drivers, and waits a little until they have released everything. */
@@ -201,21 +201,21 @@ public final class DriverRegistry implements AutoCloseable {
         threads.shutdown();
     }
 
-    private synchronized Supervisor<Driver> named(String name) {
-        return drivers.computeIfAbsent(name, this::made);
+    private synchronized Supervisor<Driver> supervisorOf(String name) {
+        return drivers.computeIfAbsent(name, this::create);
     }
 
-    private Supervisor<Driver> made(String name) {
+    private Supervisor<Driver> create(String name) {
         FallbackRelease fallback = new FallbackRelease(
                 task -> {
                     Future<?> unused = threads.schedule(Duration.ZERO, task);
                 },
-                task -> named(name).update(it -> task.run()));
+                task -> supervisorOf(name).update(it -> task.run()));
         Driver driver = new Driver(name, timeouts.reply(), fallback);
-        driver.node(node);
-        Supervisor<Driver> made = new Supervisor<>(
+        driver.setListener(node);
+        Supervisor<Driver> supervisor = new Supervisor<>(
                 "driver " + name, driver, new DriverStarter(name, folders, dataDir)::startDriver, timeouts, threads);
-        wish.ifPresent(it -> it.tell(name, made));
-        return made;
+        demand.ifPresent(it -> it.applyTo(name, supervisor));
+        return supervisor;
     }
 }

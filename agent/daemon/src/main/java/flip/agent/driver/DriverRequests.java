@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /** Requests to one driver: those that wait until it is ready, and those that it has not answered. */
 final class DriverRequests {
-    /** Time until the next look while no request has a limit. */
+    /** Time until the next poll while no request has a limit. */
     private static final long IDLE_NANOS = Duration.ofHours(1).toNanos();
 
     private final Deque<DriverRequest> waiting = new ArrayDeque<>();
@@ -67,19 +67,19 @@ final class DriverRequests {
     String send(DriverRequest request, long nowNanos) {
         sent.put(++number, request);
         request.limitUrgent(nowNanos);
-        request.limits().forEach(this::lookFor);
+        request.limits().forEach(this::schedulePoll);
         return number + " " + request.text();
     }
 
     /** Sets a further limit for a request. */
     void limit(DriverRequest request, ReplyDeadline limit) {
         request.limits().add(limit);
-        lookFor(limit);
+        schedulePoll(limit);
     }
 
-    private void lookFor(ReplyDeadline limit) {
-        if (limit.lookNanos() - dueNanos < 0) {
-            dueNanos = limit.lookNanos();
+    private void schedulePoll(ReplyDeadline limit) {
+        if (limit.nextPollNanos() - dueNanos < 0) {
+            dueNanos = limit.nextPollNanos();
         }
     }
 
@@ -113,7 +113,7 @@ final class DriverRequests {
         find(sent.values().stream(), run).ifPresent(request -> {
             request.makeUrgent(limit);
             request.limitUrgent(nowNanos);
-            request.limits().forEach(this::lookFor);
+            request.limits().forEach(this::schedulePoll);
         });
     }
 
@@ -130,38 +130,40 @@ final class DriverRequests {
      * Fails the requests that have waited too long, with that reason. Returns what to do with a driver that owes an
      * answer for too long.
      *
-     * @param spareUntil tells until when a silent process need not be killed, because the kernel guards its data
+     * @param killDeferredUntil tells until when a silent process need not be killed, because the kernel guards its data
      */
-    Optional<Directive> overdue(long nowNanos, String trouble, LongSupplier spareUntil) {
+    Optional<Directive> overdue(long nowNanos, String problem, LongSupplier killDeferredUntil) {
         if (nowNanos - dueNanos < 0) {
             return Optional.empty();
         }
         dueNanos = nowNanos + IDLE_NANOS;
         List<DriverRequest> expired = waiting.stream()
-                .filter(each -> !over(each, false, nowNanos).isEmpty())
+                .filter(each -> !expiredLimits(each, false, nowNanos).isEmpty())
                 .toList();
         waiting.removeAll(expired);
-        expired.forEach(request -> request.failUnasked(trouble));
-        List<ReplyDeadline> over = new ArrayList<>();
+        expired.forEach(request -> request.failUnasked(problem));
+        List<ReplyDeadline> expiredLimits = new ArrayList<>();
         boolean isRunBefore = false;
         for (DriverRequest request : sent.values()) {
-            over.addAll(over(request, isRunBefore, nowNanos));
+            expiredLimits.addAll(expiredLimits(request, isRunBefore, nowNanos));
             isRunBefore |= request.isRun();
         }
-        if (over.stream().anyMatch(ReplyDeadline::isAtOnce)) {
-            long until = spareUntil.getAsLong();
-            over.removeIf(limit -> limit.isAtOnce() && limit.postpone(until, nowNanos));
-            sent.values().forEach(request -> request.limits().forEach(this::lookFor));
+        if (expiredLimits.stream().anyMatch(ReplyDeadline::isAtOnce)) {
+            long until = killDeferredUntil.getAsLong();
+            expiredLimits.removeIf(limit -> limit.isAtOnce() && limit.postpone(until, nowNanos));
+            sent.values().forEach(request -> request.limits().forEach(this::schedulePoll));
         }
-        return over.stream().max(Comparator.comparing(ReplyDeadline::isAtOnce)).map(ReplyDeadline::replace);
+        return expiredLimits.stream()
+                .max(Comparator.comparing(ReplyDeadline::isAtOnce))
+                .map(ReplyDeadline::replace);
     }
 
-    private List<ReplyDeadline> over(DriverRequest request, boolean isRunBefore, long nowNanos) {
-        List<ReplyDeadline> over = request.limits().stream()
+    private List<ReplyDeadline> expiredLimits(DriverRequest request, boolean isRunBefore, long nowNanos) {
+        List<ReplyDeadline> expiredLimits = request.limits().stream()
                 .filter(limit -> limit.isOver(isRunBefore, nowNanos))
                 .toList();
-        request.limits().forEach(this::lookFor);
-        return over;
+        request.limits().forEach(this::schedulePoll);
+        return expiredLimits;
     }
 
     /**

@@ -35,7 +35,7 @@ public final class DriverStarter {
     private final Path dataDir;
 
     /** Lock file outside data_dir, if that has no place for it. Only one thread at a time uses it. */
-    private Optional<Path> elsewhere = Optional.empty();
+    private Optional<Path> temporaryLock = Optional.empty();
 
     public DriverStarter(String name, ScriptResolver folders, Path dataDir) {
         this.name = name;
@@ -49,7 +49,7 @@ public final class DriverStarter {
      * @throws IOException whose message is a sentence
      */
     DriverProcess startDriver() throws IOException {
-        Path file = program(); // First, so that a name without a program leaves no file.
+        Path file = program(); // Before the lock, so that a name without a program leaves no file.
         Path lock;
         try {
             lock = lock();
@@ -59,7 +59,7 @@ public final class DriverStarter {
         return start(file, Optional.of(lock));
     }
 
-    /** Starts a program that locks nothing. Throws as above. */
+    /** Starts a program that locks nothing. Throws as {@link #startDriver} does. */
     public DriverProcess startUnlocked() throws IOException {
         return start(program(), Optional.empty());
     }
@@ -94,8 +94,8 @@ public final class DriverStarter {
      * because the former process may still have it.
      */
     private Path lock() throws IOException {
-        if (elsewhere.filter(DriverStarter::isStillOurs).isPresent()) {
-            return elsewhere.get();
+        if (temporaryLock.filter(DriverStarter::isStillOurs).isPresent()) {
+            return temporaryLock.get();
         }
         Path lock = dataDir.resolve(fileName(name));
         requireOwn(lock);
@@ -119,7 +119,7 @@ public final class DriverStarter {
         Events.of(EventCode.DRIVER_LOCK_FAILED)
                 .with("driver", name)
                 .publish("driver {} has its lock in {} until this process ends", name, other);
-        elsewhere = Optional.of(other);
+        temporaryLock = Optional.of(other);
         return other;
     }
 

@@ -75,7 +75,7 @@ final class EmbeddedWatch extends Process {
         return helper.isAlive() ? 1 : helper.exitValue();
     }
 
-    /** Gives the thread up, as it cannot be killed. If it wakes, it finds its input closed. */
+    /** Abandons the thread, because it cannot be killed. If it wakes, it finds its input closed. */
     @Override
     public void destroy() {
         ended.countDown();

@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
  * Releases the data of a driver while none of its processes is ready. A new JVM takes longer to start than the guard
  * lasts (I3).
  *
- * <p>All that the last process may have held goes at once, before the node asks: soon the next process has the lock.
- * What cannot be released is left to that process. Guarded by the supervisor.
+ * <p>All that the last process may have held is released before the node asks, because the next process soon takes the
+ * lock. What cannot be released is left to that process. Guarded by the supervisor.
  */
 final class FallbackRelease {
     private static final Logger log = LoggerFactory.getLogger("flip.drivers");
@@ -48,7 +48,7 @@ final class FallbackRelease {
     }
 
     /**
-     * Makes one that has no cleanup yet.
+     * Makes a fallback that has no cleanup until {@link #use}.
      *
      * @param background runs a cleanup, which may block
      * @param guarded runs a task under the supervisor's lock, and then does what is due
@@ -63,7 +63,7 @@ final class FallbackRelease {
         cleanup = next;
     }
 
-    /** Has the first release be fast, and need no code from the disk. */
+    /** Loads the code of the cleanup now, so that the first release is fast and needs no disk. */
     void prepare() {
         if (!prepared && cleanup.isPresent()) {
             prepared = true;
@@ -129,7 +129,7 @@ final class FallbackRelease {
     private static Optional<List<Run>> attempt(Cleanup cleanup, List<Run> batch) {
         try {
             return cleanup.release(batch);
-        } catch (IOException | RuntimeException | Error e) { // The driver would wait for ever.
+        } catch (IOException | RuntimeException | Error e) { // Without a result, the driver would wait for ever.
             log.warn(
                     "the agent cannot release what driver {} has left: {}",
                     batch.get(0).script(),

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
  * lines: later ones mostly follow from it. If no line looks like an error, it is the last one. Not thread-safe.
  */
 final class FirstError {
-    /** Errors that are further apart belong to different troubles. */
+    /** Errors that are further apart belong to different failures. */
     private static final Duration MAX_GAP = Duration.ofSeconds(2);
 
     private static final Pattern ERROR = Pattern.compile(

@@ -4,25 +4,25 @@ import flip.agent.driver.ResidentProgram.Directive;
 import java.time.Duration;
 
 /**
- * Time limit for the answer to one request. A limit of several looks counts looks, not time. So a pause of this
- * process, or of the whole host, costs one look only.
+ * Time limit for the answer to one request. A prompt limit counts missed polls, not time. So a pause of this process,
+ * or of the whole host, costs only one poll.
  */
 final class ReplyDeadline {
-    /** Number of looks for an answer that is due at once. */
+    /** Number of polls for an answer that is due at once. */
     private static final int POLLS = 5;
 
     private final Duration length;
-    private final int looks;
+    private final int polls;
     private final boolean atOnce;
-    private long lookNanos;
+    private long nextPollNanos;
     private int misses;
     private boolean isPostponed;
 
-    private ReplyDeadline(Duration length, int looks, boolean atOnce, long nowNanos) {
+    private ReplyDeadline(Duration length, int polls, boolean atOnce, long nowNanos) {
         this.length = length;
-        this.looks = looks;
+        this.polls = polls;
         this.atOnce = atOnce;
-        lookNanos = nowNanos + pauseNanos();
+        nextPollNanos = nowNanos + pollPeriodNanos();
     }
 
     /** Limit for a run. */
@@ -35,8 +35,8 @@ final class ReplyDeadline {
         return new ReplyDeadline(length, POLLS, atOnce, nowNanos);
     }
 
-    private long pauseNanos() {
-        return length.toNanos() / looks;
+    private long pollPeriodNanos() {
+        return length.toNanos() / polls;
     }
 
     /** Whether the process is killed at once when this limit is over. */
@@ -44,18 +44,18 @@ final class ReplyDeadline {
         return atOnce;
     }
 
-    long lookNanos() {
-        return lookNanos;
+    long nextPollNanos() {
+        return nextPollNanos;
     }
 
-    /** Looks for the answer if it is time. Returns whether the answer is overdue. */
+    /** Counts a missed poll, if one is due. Returns whether the answer is overdue. */
     boolean isOver(boolean isRunBefore, long nowNanos) {
-        if (nowNanos - lookNanos < 0) {
+        if (nowNanos - nextPollNanos < 0) {
             return false;
         }
-        lookNanos = nowNanos + pauseNanos();
-        misses += looks > 1 && isRunBefore ? 0 : 1; // A run before has a limit of its own.
-        return misses >= looks;
+        nextPollNanos = nowNanos + pollPeriodNanos();
+        misses += polls > 1 && isRunBefore ? 0 : 1; // An earlier run has a limit of its own.
+        return misses >= polls;
     }
 
     /** Moves the end of a limit that is over. That works only once, so no renewal can keep a hung process alive. */
@@ -64,7 +64,7 @@ final class ReplyDeadline {
             return false;
         }
         isPostponed = true;
-        lookNanos = untilNanos;
+        nextPollNanos = untilNanos;
         return true;
     }
 

@@ -2,7 +2,7 @@ package flip.agent.driver;
 
 import java.time.Duration;
 
-/** Pause before the next process of a resident program. It grows while no process lasts. */
+/** Delay before the next process of a resident program. It grows while no process lasts. */
 final class RestartBackoff {
     /** A process that was ready for longer has not failed. */
     private static final Duration RESET_AFTER = Duration.ofSeconds(10);
@@ -10,7 +10,7 @@ final class RestartBackoff {
     private static final Duration INITIAL_DELAY = Duration.ofMillis(100);
     private static final int MAX_DOUBLINGS = 8;
 
-    /** Longest pause where data may wait for their release. */
+    /** Longest delay while data may wait for their release. */
     private static final Duration MAX_URGENT_DELAY = Duration.ofMillis(200);
 
     private int failures;
@@ -20,8 +20,8 @@ final class RestartBackoff {
         failures = ready.compareTo(RESET_AFTER) > 0 ? 0 : failures + 1;
     }
 
-    /** The next process is needed at once. */
-    void none() {
+    /** Drops the delay, because the next process is needed at once. */
+    void reset() {
         failures = 0;
     }
 
@@ -30,9 +30,9 @@ final class RestartBackoff {
         return failures > 0;
     }
 
-    Duration pause(boolean isShort) {
-        Duration pause =
+    Duration delay(boolean isUrgent) {
+        Duration delay =
                 failures == 0 ? Duration.ZERO : INITIAL_DELAY.multipliedBy(1L << Math.min(failures - 1, MAX_DOUBLINGS));
-        return isShort && pause.compareTo(MAX_URGENT_DELAY) > 0 ? MAX_URGENT_DELAY : pause;
+        return isUrgent && delay.compareTo(MAX_URGENT_DELAY) > 0 ? MAX_URGENT_DELAY : delay;
     }
 }

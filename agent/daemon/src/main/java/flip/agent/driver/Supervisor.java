@@ -23,7 +23,7 @@ import java.util.function.Function;
 
 /**
  * Keeps one resident program running: starts its process, replaces it when it hangs, and starts the next one when it
- * has ended. The program itself says when that is so.
+ * has ended. The {@link ResidentProgram} decides when its process counts as hung.
  */
 public final class Supervisor<P extends ResidentProgram> implements DriverProcess.Listener {
     private static final long VERSION = 1;
@@ -91,7 +91,7 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
     private int waits;
 
     /** Whether a thread is trying to start a process. */
-    private boolean trying;
+    private boolean isLaunching;
 
     private boolean closed;
 
@@ -102,13 +102,13 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
     private boolean urgent;
 
     /** Reason why no process is ready, or why the last one was ended. */
-    private String trouble = "";
+    private String problem = "";
 
     /** Standard error of the process. */
     private FirstError firstError = new FirstError();
 
     /** Abilities of the process, as in its hello. */
-    private String words = "";
+    private String capabilities = "";
 
     /** Time of the last hello or end of a process. */
     private Optional<Long> changedNanos = Optional.empty();
@@ -117,7 +117,7 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
     private long goneNanos = System.nanoTime();
 
     /**
-     * Supervisor of a program that does not run yet.
+     * Makes a supervisor. No process starts yet.
      *
      * @param name name of the program, for sentences
      * @param starter tries to start a process; it may be slow, and has a thread of its own
@@ -135,14 +135,14 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
     }
 
     /** Calls the program, and does what follows from that. */
-    public synchronized void update(Consumer<P> verb) {
-        verb.accept(program);
+    public synchronized void update(Consumer<P> call) {
+        call.accept(program);
         step();
     }
 
     /** Calls the program for a result, and does what follows from that. */
-    public synchronized <T> T query(Function<P, T> verb) {
-        T result = verb.apply(program);
+    public synchronized <T> T query(Function<P, T> call) {
+        T result = call.apply(program);
         step();
         return result;
     }
@@ -175,9 +175,9 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
                 phase,
                 Duration.ofNanos(changedNanos.map(at -> System.nanoTime() - at).orElse(0L)),
                 process.map(DriverProcess::pid).orElse(0L),
-                words,
+                capabilities,
                 will,
-                trouble,
+                problem,
                 (phase == Phase.STARTING || phase == Phase.GREETED) && !startFailed && waits <= 1);
     }
 
@@ -201,15 +201,15 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
             helloTimeout = Comparators.min(
                     helloTimeout.multipliedBy(2), timeouts.hello().multipliedBy(MAX_HELLO_FACTOR));
         }
-        program.due(now, trouble).forEach(order -> carryOut(order, now));
+        program.due(now, problem).forEach(directive -> execute(directive, now));
         Demand need = program.demand();
         if (process.isPresent()) {
             process.get().flush();
             endIfNeeded(need);
         }
         long due = program.dueNanos();
-        boolean starts = process.isEmpty() && !trying && need.compareTo(Demand.RUN) >= 0;
-        long startNanos = goneNanos + backoff.pause(need != Demand.RUN).toNanos();
+        boolean starts = process.isEmpty() && !isLaunching && need.compareTo(Demand.RUN) >= 0;
+        long startNanos = goneNanos + backoff.delay(need != Demand.RUN).toNanos();
         if (phase == Phase.STARTING) {
             due = earlier(due, helloNanos);
         } else if (starts && startNanos - now > 0) {
@@ -217,8 +217,8 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
         }
         nextStep.set(due);
         if (starts && startNanos - now <= 0) {
-            trying = true;
-            Future<?> unused = threads.schedule(Duration.ZERO, this::attempt);
+            isLaunching = true;
+            Future<?> unused = threads.schedule(Duration.ZERO, this::startProcess);
         }
     }
 
@@ -226,20 +226,20 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
         return nanos - others < 0 ? nanos : others;
     }
 
-    private void carryOut(Directive order, long now) {
+    private void execute(Directive directive, long now) {
         if (phase == Phase.ENDING) {
-            return; // An order before this one ended the process.
+            return; // An earlier directive has ended the process.
         }
-        if (order instanceof Directive.Send line) {
+        if (directive instanceof Directive.Send line) {
             if (process.isPresent() && !process.get().send(line.line())) {
                 replace("does not read what it is told", false);
             }
-        } else if (order instanceof Directive.Replace replace) {
+        } else if (directive instanceof Directive.Replace replace) {
             replace(replace.fault(), replace.atOnce());
         } else {
             phase = Phase.READY;
             startFailed = false;
-            trouble = "";
+            problem = "";
             readyNanos = Optional.of(now);
         }
     }
@@ -252,7 +252,7 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
 
     /** Ends the process. It may release everything first, unless there is no time for that. */
     private void end(String reason, boolean atOnce) {
-        trouble = reason;
+        problem = reason;
         phase = Phase.ENDING;
         program.onExit(reason);
         Optional<DriverProcess> which = process;
@@ -291,16 +291,19 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
             return;
         }
         if (phase != Phase.ENDING) {
-            trouble = "%s has ended, with exit code %d%s".formatted(name, exitCode, cause(exitCode));
-            program.onExit(trouble);
+            problem = "%s has ended, with exit code %d%s".formatted(name, exitCode, cause(exitCode));
+            program.onExit(problem);
         }
         process = Optional.empty();
-        words = "";
+        capabilities = "";
         changedNanos = Optional.of(System.nanoTime());
-        gone();
+        onProcessGone();
     }
 
-    /** Returns the end of the sentence about an exit. A process that was ready and got a signal has said no reason. */
+    /**
+     * Returns the end of the sentence about an exit. If a signal ended a ready process, its last error is not the
+     * cause.
+     */
     private String cause(int exitCode) {
         String line = "";
         if (phase != Phase.READY) {
@@ -312,12 +315,12 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
     }
 
     /** No process runs. The next one is started after a pause, if one is needed. */
-    private void gone() {
+    private void onProcessGone() {
         phase = Phase.GONE;
         goneNanos = System.nanoTime();
         backoff.ended(Duration.ofNanos(readyNanos.map(at -> goneNanos - at).orElse(0L)));
         if (urgent) {
-            backoff.none();
+            backoff.reset();
         }
         startFailed = readyNanos.isEmpty();
         notifyAll();
@@ -332,12 +335,12 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
 
     // The start of a process.
 
-    private void attempt() {
+    private void startProcess() {
         DriverProcess next;
         try {
             next = starter.call();
         } catch (Exception | Error e) { // Tried again, as after any failure.
-            refused(e);
+            onStartFailed(e);
             return;
         }
         started(next);
@@ -348,10 +351,10 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
             which.begin(name, this);
         } catch (RuntimeException | Error e) { // Nobody would know of its end.
             which.kill();
-            refused(e);
+            onStartFailed(e);
             return;
         }
-        trying = false;
+        isLaunching = false;
         process = Optional.of(which);
         firstError = new FirstError();
         if (closed) {
@@ -360,18 +363,18 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
         }
         phase = Phase.STARTING;
         if (!startFailed) { // Otherwise the status keeps the cause.
-            trouble = name + " has not said hello";
+            problem = name + " has not said hello";
         }
         waits = 0;
         helloNanos = System.nanoTime() + helloTimeout.toNanos();
         step();
     }
 
-    private synchronized void refused(Throwable why) {
-        trying = false;
-        trouble = "%s is not started: %s".formatted(name, StartFailure.reason(why));
-        program.onExit(trouble);
-        gone();
+    private synchronized void onStartFailed(Throwable why) {
+        isLaunching = false;
+        problem = "%s is not started: %s".formatted(name, StartFailure.reason(why));
+        program.onExit(problem);
+        onProcessGone();
     }
 
     // The output of a process, on threads of its own.
@@ -379,14 +382,14 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
     @Override
     public void onLine(DriverProcess from, String line) {
         DriverMessage message = DriverMessage.of(line); // Without the lock: a line may be long.
-        if (!heard(from, message)) {
-            output.strange(line);
+        if (!handleMessage(from, message)) {
+            output.logUnexpected(line);
             countUnknownLine(from);
         }
     }
 
     /** Returns whether the message was understood. */
-    private synchronized boolean heard(DriverProcess from, DriverMessage message) {
+    private synchronized boolean handleMessage(DriverProcess from, DriverMessage message) {
         if (!isCurrent(from) || phase == Phase.ENDING) {
             return true;
         }
@@ -395,9 +398,9 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
         if (phase != Phase.STARTING) {
             understood = program.onMessage(message, now);
         } else if (message instanceof DriverMessage.Hello said) {
-            greeted(from, said, now);
+            onHello(from, said, now);
         } else if (message instanceof DriverMessage.Waiting former) {
-            waits(from, former.process(), now);
+            onWaiting(from, former.process(), now);
         } else {
             understood = false;
         }
@@ -405,16 +408,16 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
         return understood;
     }
 
-    private void waits(DriverProcess from, long former, long now) {
+    private void onWaiting(DriverProcess from, long former, long now) {
         helloNanos = now + 2 * timeouts.hello().toNanos(); // Each such line may be a little late.
-        trouble = "%s waits for its former process %d, which has the lock %s: kill -9 it if it hangs"
+        problem = "%s waits for its former process %d, which has the lock %s: kill -9 it if it hangs"
                 .formatted(name, former, from.lock().map(Path::toString).orElse(""));
         if (++waits % WAITS_PER_LINE == 3) {
-            Events.of(EventCode.DRIVER_LOCK_FAILED).with("driver", name).publish("{}", trouble);
+            Events.of(EventCode.DRIVER_LOCK_FAILED).with("driver", name).publish("{}", problem);
         }
     }
 
-    private void greeted(DriverProcess from, DriverMessage.Hello said, long now) {
+    private void onHello(DriverProcess from, DriverMessage.Hello said, long now) {
         if (said.version() != VERSION) {
             end(
                     "%s speaks version %d of the protocol, and this flip version %d"
@@ -422,8 +425,8 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
                     false);
             return;
         }
-        words = DriverMessage.shown(said.words());
-        output.greeted(from.pid(), words);
+        capabilities = DriverMessage.shown(said.words());
+        output.logHello(from.pid(), capabilities);
         phase = Phase.GREETED;
 
         changedNanos = Optional.of(now);
@@ -444,7 +447,7 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
         if (line.startsWith(INTERNAL_ERROR)) {
             Threads.report(new RemoteFailure(name, line.substring(INTERNAL_ERROR.length())));
         } else if (noteErrorLine(line)) {
-            output.complained(line);
+            output.logErrorLine(line);
         }
     }
 

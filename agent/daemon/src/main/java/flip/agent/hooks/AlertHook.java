@@ -73,7 +73,7 @@ public final class AlertHook implements AutoCloseable {
     }
 
     private void poll(AlertPolicy policy) {
-        schedule(POLL_PERIOD, () -> poll(policy)); // First, so that a bug does not end all alerts.
+        schedule(POLL_PERIOD, () -> poll(policy)); // Before the check, so that a bug in it does not end all alerts.
         try {
             StatusReport report = agent.status();
             if (!report.isLeaving()) {

@@ -16,13 +16,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Decides when somebody should be told: after an unplanned move to this server, and when a new verdict has lasted. What
- * the rate limit holds back is told later, in one alert. The caller gives the time. Not thread-safe.
+ * Decides when an alert is due: after an unplanned move to this server, and when a new verdict has lasted. Alerts that
+ * the rate limit holds back are sent later, as one. The caller gives the time. Not thread-safe.
  */
 final class AlertPolicy {
+    /** Time for which a new verdict must last before its alert. */
     static final Duration VERDICT_DELAY = Duration.ofSeconds(30);
 
-    /** The same while the only fault is a server that was stopped properly. It may be rebooting. */
+    /** Delay while the only fault is a server that was stopped properly. It may be rebooting. */
     static final Duration STOPPED_DELAY = Duration.ofMinutes(10);
 
     static final int BURST = 10;
@@ -33,8 +34,8 @@ final class AlertPolicy {
     /** Failovers that were counted, as far as the agent still remembers them. */
     private Set<Long> counted;
 
-    private final List<Failover> untold = new ArrayList<>();
-    private Health told = Health.HEALTHY;
+    private final List<Failover> pendingMoves = new ArrayList<>();
+    private Health alertedVerdict = Health.HEALTHY;
     private Health verdict = Health.HEALTHY;
     private Moment verdictSince = Moment.NEVER;
 
@@ -57,8 +58,8 @@ final class AlertPolicy {
      */
     Optional<String> check(Moment now, StatusReport report, List<Failover> failovers, boolean maySend) {
         countMoves(report.server(), failovers);
-        // A verdict that alternates between degraded and critical must be told, too.
-        if (verdict == told || (report.health() == Health.HEALTHY) != (verdict == Health.HEALTHY)) {
+        // A verdict that alternates between degraded and critical needs an alert, too.
+        if (verdict == alertedVerdict || (report.health() == Health.HEALTHY) != (verdict == Health.HEALTHY)) {
             verdictSince = now;
             faultSince = now;
         }
@@ -66,24 +67,24 @@ final class AlertPolicy {
         if (isOnlyStopped(report)) {
             faultSince = now;
         }
-        boolean isVerdictDue = verdict != told
+        boolean isVerdictDue = verdict != alertedVerdict
                 && !now.isBefore(Moment.earlier(faultSince.plus(VERDICT_DELAY), verdictSince.plus(STOPPED_DELAY)));
-        if (!maySend || (untold.isEmpty() && !isVerdictDue) || !rate.tryAcquire(now)) {
+        if (!maySend || (pendingMoves.isEmpty() && !isVerdictDue) || !rate.tryAcquire(now)) {
             return Optional.empty();
         }
         List<String> parts = new ArrayList<>();
         if (isVerdictDue) {
-            told = verdict;
+            alertedVerdict = verdict;
             parts.add(Ascii.toLowerCase(verdict.name())
                     + report.problems().stream()
                             .findFirst()
                             .map(it -> ": " + it.message())
                             .orElse(" again"));
         }
-        if (!untold.isEmpty()) {
-            parts.add(untold.get(untold.size() - 1).summary()
-                    + (untold.size() > 1 ? " (the last of " + untold.size() + " moves)" : ""));
-            untold.clear();
+        if (!pendingMoves.isEmpty()) {
+            parts.add(pendingMoves.get(pendingMoves.size() - 1).summary()
+                    + (pendingMoves.size() > 1 ? " (the last of " + pendingMoves.size() + " moves)" : ""));
+            pendingMoves.clear();
         }
         return Optional.of("flip on " + report.server() + ": " + String.join("; ", parts));
     }
@@ -99,7 +100,7 @@ final class AlertPolicy {
                     && it.cause().isFailure()
                     && it.to().contains(self)
                     && !it.from().contains(self)) {
-                untold.add(it);
+                pendingMoves.add(it);
             }
         }
         counted = ended;

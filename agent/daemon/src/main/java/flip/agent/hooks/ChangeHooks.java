@@ -23,11 +23,11 @@ final class ChangeHooks {
     private final Map<String, Map<DatumName, List<ServerId>>> waiting = new TreeMap<>();
 
     private final Set<String> running = new HashSet<>();
-    private final HookContext node;
+    private final HookContext context;
     private final Predicate<DatumName> isHeld;
 
-    ChangeHooks(HookContext node, Predicate<DatumName> isHeld) {
-        this.node = node;
+    ChangeHooks(HookContext context, Predicate<DatumName> isHeld) {
+        this.context = context;
         this.isHeld = isHeld;
     }
 
@@ -37,7 +37,7 @@ final class ChangeHooks {
 
     /** Starts the runs that are due. */
     void start() {
-        if (waiting.isEmpty() || node.plan().revision().isPaused()) {
+        if (waiting.isEmpty() || context.plan().revision().isPaused()) {
             return;
         }
         waiting.values().removeIf(Map::isEmpty);
@@ -50,8 +50,8 @@ final class ChangeHooks {
             Map.Entry<DatumName, List<ServerId>> next = all.next();
             DatumName name = next.getKey();
             // The script may rely on the datum: this server first acquires or releases it.
-            if (node.plan().owners(name).contains(node.self()) == isHeld.test(name)) {
-                node.plan()
+            if (context.plan().owners(name).contains(context.self()) == isHeld.test(name)) {
+                context.plan()
                         .configured(name)
                         .filter(it -> it.spec().supervision().change().isPresent())
                         .ifPresent(it -> run(it, next.getValue()));
@@ -63,8 +63,8 @@ final class ChangeHooks {
     private void run(ConfiguredDatum datum, List<ServerId> previous) {
         SystemSpec spec = datum.spec();
         running.add(spec.name());
-        node.then(
-                node.run(
+        context.then(
+                context.run(
                         spec.supervision().change(),
                         Optional.empty(),
                         "change",

@@ -29,18 +29,18 @@ final class DatumChecks {
     /** Held data, each with the number of the run that acquired it. */
     private final Map<DatumName, Long> held = new HashMap<>();
 
-    /** Those numbers for which a check runs or waits. */
-    private final Set<Long> planned = new HashSet<>();
+    /** Numbers of those runs whose datum has a check that runs or waits. */
+    private final Set<Long> scheduled = new HashSet<>();
 
-    private final HookContext node;
+    private final HookContext context;
 
-    DatumChecks(HookContext node) {
-        this.node = node;
+    DatumChecks(HookContext context) {
+        this.context = context;
     }
 
     void acquired(DatumName name, long run) {
         held.put(name, run);
-        plan(name, run);
+        schedule(name, run);
     }
 
     void releasing(DatumName name) {
@@ -49,37 +49,37 @@ final class DatumChecks {
 
     /** Begins the checks that a new configuration brings. */
     void configured() {
-        held.forEach(this::plan);
+        held.forEach(this::schedule);
     }
 
     private Optional<ConfiguredDatum> checked(DatumName name, long run) {
-        return node.plan()
+        return context.plan()
                 .configured(name)
                 .filter(it -> it.spec().supervision().check().isPresent() && Objects.equals(held.get(name), run));
     }
 
-    private void plan(DatumName name, long run) {
+    private void schedule(DatumName name, long run) {
         Optional<ConfiguredDatum> datum = checked(name, run);
-        if (datum.isPresent() && planned.add(run)) {
-            node.schedule(datum.get().spec().supervision().checkInterval(), () -> check(name, run));
+        if (datum.isPresent() && scheduled.add(run)) {
+            context.schedule(datum.get().spec().supervision().checkInterval(), () -> check(name, run));
         }
     }
 
     private void check(DatumName name, long run) {
         Optional<ConfiguredDatum> datum = checked(name, run);
         if (datum.isEmpty()) {
-            planned.remove(run);
+            scheduled.remove(run);
             return;
         }
         if (running.count(name.system()) >= MAX_CONCURRENT
-                || node.plan().revision().isPaused()) {
-            node.schedule(RETRY_DELAY, () -> check(name, run));
+                || context.plan().revision().isPaused()) {
+            context.schedule(RETRY_DELAY, () -> check(name, run));
             return;
         }
         running.add(name.system());
         SystemSpec spec = datum.get().spec();
-        node.then(
-                node.run(
+        context.then(
+                context.run(
                         spec.supervision().check(),
                         spec.supervision().user(),
                         "check",
@@ -92,11 +92,11 @@ final class DatumChecks {
 
     private void ended(DatumName name, long run, RunOutcome outcome) {
         running.remove(name.system());
-        planned.remove(run);
+        scheduled.remove(run);
         if (!outcome.reason().isEmpty() && checked(name, run).isPresent()) {
-            node.submit(
+            context.submit(
                     new Event.Failed(name.system(), name.datum(), Step.SCRIPTS, "its check says: " + outcome.reason()));
         }
-        plan(name, run);
+        schedule(name, run);
     }
 }

@@ -114,7 +114,7 @@ public record HookContext(
         Events.scriptRan(new Notice.ScriptRan(system, datum.id(), event, outcome.took(), failed, outcome.reason(), ""));
     }
 
-    /** Has the event loop take the outcome of a run. */
+    /** Passes the outcome of a run to a callback on the event loop. */
     void then(CompletableFuture<RunOutcome> run, Consumer<RunOutcome> next) {
         Threads.reportIfFails(run.thenAccept(outcome -> execute(() -> next.accept(outcome))));
     }

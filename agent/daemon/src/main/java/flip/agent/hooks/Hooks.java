@@ -35,7 +35,7 @@ import java.util.function.Predicate;
  * the event loop.
  */
 public final class Hooks {
-    private final HookContext node;
+    private final HookContext context;
     private final Predicate<DatumName> isAlive;
     private final DatumChecks checks;
     private final ChangeHooks changes;
@@ -56,28 +56,28 @@ public final class Hooks {
     /** Data whose planned owner has not reported its role yet, with the owners that were told last. */
     private final Map<DatumName, List<ServerId>> deferred = new HashMap<>();
 
-    private Optional<Plan> told = Optional.empty();
+    private Optional<Plan> lastPlan = Optional.empty();
 
     /**
      * Makes the hooks.
      *
      * @param isAlive tells whether all steps of a datum are acquired here
      */
-    public Hooks(HookContext node, Predicate<DatumName> isAlive) {
+    public Hooks(HookContext context, Predicate<DatumName> isAlive) {
         this.isAlive = isAlive;
-        this.node = node;
-        checks = new DatumChecks(node);
-        changes = new ChangeHooks(node, held::contains);
+        this.context = context;
+        checks = new DatumChecks(context);
+        changes = new ChangeHooks(context, held::contains);
     }
 
     /** Notes the start of a run. */
-    public void begins(Run run) {
+    public void runStarted(Run run) {
         runs.put(run.id(), run);
         checks.releasing(new DatumName(run.system(), run.datum()));
     }
 
     /** Notes the end of a run. */
-    public void ended(long id, RunOutcome outcome) {
+    public void runEnded(long id, RunOutcome outcome) {
         Run run = runs.remove(id);
         if (run == null || !(outcome instanceof RunOutcome.Succeeded)) {
             return;
@@ -94,14 +94,14 @@ public final class Hooks {
         }
         incomplete.remove(name);
         if (held.remove(name)) {
-            node.plugins().publish(it -> it.happened(name.system(), name.datum(), false));
+            context.plugins().publish(it -> it.happened(name.system(), name.datum(), false));
         }
     }
 
     private void acquired(DatumName name, long run) {
         checks.acquired(name, run);
         if (held.add(name)) {
-            node.plugins().publish(it -> it.happened(name.system(), name.datum(), true));
+            context.plugins().publish(it -> it.happened(name.system(), name.datum(), true));
         }
     }
 
@@ -116,10 +116,10 @@ public final class Hooks {
             complete.forEach(this::acquired);
             complete.clear();
         }
-        Plan plan = node.plan();
-        if (told.isPresent() ? told.get() != plan : leased) {
-            plan.groups().values().forEach(this::compare);
-            told = Optional.of(plan);
+        Plan plan = context.plan();
+        if (lastPlan.isPresent() ? lastPlan.get() != plan : leased) {
+            plan.groups().values().forEach(this::notifyIfMoved);
+            lastPlan = Optional.of(plan);
             checks.configured();
         }
         changes.start();
@@ -128,30 +128,31 @@ public final class Hooks {
         }
     }
 
-    /** A fence that goes on could switch off a server that has come back. */
+    /** Starts the fences that are due, and cancels the others: they could switch off a server that has come back. */
     private void runOnly(List<Fence> due) {
         Maps.filterKeys(fencing, it -> !due.contains(it)).values().forEach(it -> it.cancel(true));
         fencing.keySet().retainAll(due);
         due.forEach(fence -> fencing.computeIfAbsent(fence, this::fence));
     }
 
-    private void compare(PlacedGroup placed) {
+    private void notifyIfMoved(PlacedGroup placed) {
         boolean hook = placed.spec().supervision().change().isPresent()
-                && placed.spec().servers().contains(node.self());
-        if (!hook && !node.plugins().isAnyListener()) {
+                && placed.spec().servers().contains(context.self());
+        if (!hook && !context.plugins().isAnyListener()) {
             return;
         }
-        boolean isGuess = placed.owners().stream()
-                .anyMatch(it -> Primaries.lacksRole(placed.spec(), node.plan().view(), it));
+        boolean isRoleUnknown = placed.owners().stream()
+                .anyMatch(
+                        it -> Primaries.lacksRole(placed.spec(), context.plan().view(), it));
         for (ConfiguredDatum datum : placed.configuredData()) {
             DatumName name = datum.name();
             List<ServerId> previous = Optional.ofNullable(deferred.remove(name))
-                    .or(() -> told.map(it -> it.owners(name)))
+                    .or(() -> lastPlan.map(it -> it.owners(name)))
                     .orElse(ImmutableList.of());
-            if (isGuess) {
+            if (isRoleUnknown) {
                 deferred.put(name, previous);
             } else if (!previous.equals(placed.owners())) {
-                node.plugins()
+                context.plugins()
                         .publish(it ->
                                 it.assigned(name.system(), name.datum(), names(placed.owners()), names(previous)));
                 if (hook) {
@@ -166,10 +167,10 @@ public final class Hooks {
     }
 
     private Future<?> fence(Fence fence) {
-        SystemSpec spec = Objects.requireNonNull(node.plan().systems().get(fence.system()));
-        Datum first = node.firstDatum(spec.name());
+        SystemSpec spec = Objects.requireNonNull(context.plan().systems().get(fence.system()));
+        Datum first = context.firstDatum(spec.name());
         Datum target = new Datum(fence.server().value(), first.configJson(), first.environment());
-        CompletableFuture<RunOutcome> run = node.run(
+        CompletableFuture<RunOutcome> run = context.run(
                 spec.supervision().fence(),
                 Optional.empty(),
                 "fence",
@@ -177,7 +178,8 @@ public final class Hooks {
                 target,
                 List.of(fence.server()),
                 spec.timeout());
-        node.then(run, outcome -> node.submit(new Event.FenceEnded(fence, outcome instanceof RunOutcome.Succeeded)));
+        context.then(
+                run, outcome -> context.submit(new Event.FenceEnded(fence, outcome instanceof RunOutcome.Succeeded)));
         return run;
     }
 }

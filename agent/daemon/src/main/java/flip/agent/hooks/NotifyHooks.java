@@ -33,7 +33,7 @@ import java.util.function.Function;
 public final class NotifyHooks {
     private static final String EVENT = "notify";
 
-    /** Time for which the status shows a failure. No later run may come to end it. */
+    /** Time for which the status shows a failure. There may be no later run that would clear it. */
     private static final Duration FAILURE_RETENTION = Duration.ofMinutes(30);
 
     private final Function<StateChange, CompletableFuture<RunOutcome>> runner;
@@ -78,11 +78,11 @@ public final class NotifyHooks {
 
     private void start(String system, StateChange change) {
         Threads.reportIfFails(runner.apply(change)
-                .thenAccept(outcome -> note(change, outcome))
+                .thenAccept(outcome -> recordOutcome(change, outcome))
                 .whenCompleteAsync((done, fault) -> ended(system), Threads.POOL));
     }
 
-    private void note(StateChange change, RunOutcome outcome) {
+    private void recordOutcome(StateChange change, RunOutcome outcome) {
         String group = change.placed().toString();
         if (outcome instanceof RunOutcome.Succeeded) {
             failures.remove(group);

@@ -36,7 +36,7 @@ public final class ProgramRunner implements AutoCloseable {
 
     private final BlockingQueue<Long> endedChecks = new LinkedBlockingQueue<>();
     private final ProgramAllowlist allowlist;
-    private final ScriptResolver all;
+    private final ScriptResolver resolver;
     private final Path workingDirectory;
     private final AtomicLong runs = new AtomicLong();
 
@@ -46,7 +46,7 @@ public final class ProgramRunner implements AutoCloseable {
     /** Makes a runner that starts only what the allowlist offers. */
     public ProgramRunner(ProgramAllowlist allowlist, Settings settings) {
         this.allowlist = allowlist;
-        all = new ScriptResolver(settings.scriptsDirs().folders(), settings.scriptsDirs()::trusts);
+        resolver = new ScriptResolver(settings.scriptsDirs().folders(), settings.scriptsDirs()::trusts);
         workingDirectory = settings.dataDir();
     }
 
@@ -57,7 +57,7 @@ public final class ProgramRunner implements AutoCloseable {
 
     /** Looks for the file of a program. This may wait for a disk. */
     public Found find(Program program) {
-        return whyNotOffered(program).<Found>map(Found.Missing::new).orElseGet(() -> all.find(program.name()));
+        return whyNotOffered(program).<Found>map(Found.Missing::new).orElseGet(() -> resolver.find(program.name()));
     }
 
     private Optional<String> whyNotOffered(Program program) {
@@ -111,7 +111,10 @@ public final class ProgramRunner implements AutoCloseable {
         return submit(() -> whyNotOffered(program), run, sink);
     }
 
-    /** Runs a program of this server's own keys, in the root folder. The cluster has no say in that one. */
+    /**
+     * Runs a program of this server's own keys, in the root folder. The allowlist does not apply, because no other
+     * server can name that program.
+     */
     CompletableFuture<RunOutcome> runOwn(
             Program program, Map<String, String> environment, String input, Duration limit) {
         return submit(Optional::empty, inRootFolder(program, List.of(), environment, input, limit), line -> {});
@@ -158,7 +161,7 @@ public final class ProgramRunner implements AutoCloseable {
         return event.equals("health") || event.equals("check");
     }
 
-    /** A check that leaves a child each time would use up the processes of the host. */
+    /** Kills the children of ended checks. A check that leaves one each time would use up the processes of the host. */
     private void checkEnded(long run) {
         endedChecks.add(run);
         if (endedChecks.size() >= SWEEP_BATCH_SIZE) {
@@ -170,7 +173,7 @@ public final class ProgramRunner implements AutoCloseable {
 
     private synchronized ScriptRunner runner() {
         if (runner.isEmpty()) {
-            runner = Optional.of(ScriptRunner.forHooks(all));
+            runner = Optional.of(ScriptRunner.forHooks(resolver));
         }
         return runner.get();
     }

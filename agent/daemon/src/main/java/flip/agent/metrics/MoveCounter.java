@@ -27,7 +27,7 @@ public final class MoveCounter implements Consumer<EventRecord> {
         }
     }
 
-    /** Also adds the zeros: Prometheus sees no increase in a series that begins with 1. */
+    /** Adds the series, also those that are 0: Prometheus sees no increase in a series that begins with 1. */
     void collect(Set<String> systems, Families out) {
         for (String system : systems) {
             out.add(Metric.UNOWNED_SECONDS, gapMillis.getOrDefault(system, 0L) / 1e3, system);

@@ -40,7 +40,9 @@ final class ClockJumpDetector implements AutoCloseable {
         thread.start();
     }
 
-    /** Has the thread look no later than at the end of a lease of which so much is left. */
+    /**
+     * Makes the thread compare the clocks at the end of the lease at the latest. The argument is the time until then.
+     */
     void pollWithin(Duration left) {
         leaseEndMillis = System.currentTimeMillis() + left.toMillis();
         if (!left.isNegative() && leaseEndMillis + NOISE_MILLIS < wakeMillis) {
@@ -55,7 +57,7 @@ final class ClockJumpDetector implements AutoCloseable {
     }
 
     private void poll() {
-        wakeMillis = Long.MAX_VALUE; // First, so that no new lease is missed.
+        wakeMillis = Long.MAX_VALUE; // Reset before the read, so that no new lease is missed.
         long end = leaseEndMillis;
         boolean isAhead = end > System.currentTimeMillis();
         long before = leadNanos;

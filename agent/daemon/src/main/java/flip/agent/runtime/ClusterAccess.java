@@ -44,7 +44,7 @@ public interface ClusterAccess {
     /** Empty before a cluster is formed, and while its document is on its way. */
     Optional<Agreed> agreed();
 
-    /** The same from the latest snapshot, for readers. This call does not wait. */
+    /** The last agreement in the latest snapshot, for readers. This call does not wait. */
     default Optional<Agreed> lastAgreed() {
         return agreed();
     }
@@ -59,7 +59,7 @@ public interface ClusterAccess {
      */
     <T> Optional<T> await(Supplier<Optional<T>> question, Duration timeout);
 
-    /** The same for a condition. Returns whether it came true. */
+    /** Waits as {@link #await} does, for a condition. Returns whether it came true. */
     default boolean awaitTrue(BooleanSupplier condition, Duration timeout) {
         return await(() -> Optional.of(true).filter(unused -> condition.getAsBoolean()), timeout)
                 .isPresent();

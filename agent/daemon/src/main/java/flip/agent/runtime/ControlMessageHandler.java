@@ -8,8 +8,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
- * Messages about keys and validation. They pass the node by, because a dump has all that the node sees. Their header
- * names only the sender. Only on the event loop.
+ * Messages about keys and validation. They bypass the node, because a dump records all that the node sees, and must
+ * have no key. Their header names only the sender. Only on the event loop.
  *
  * @param roster servers in force. A server that was removed gets no key
  * @param network sends a message to the configured address of a server
@@ -20,8 +20,8 @@ record ControlMessageHandler(
         BiConsumer<ServerId, Message.Body> validator,
         Supplier<Roster> roster,
         BiConsumer<ServerId, Message> network) {
-    /** Takes a message if it is one of these. Returns whether it was. */
-    boolean take(Message message) {
+    /** Handles a message about keys or validation. Returns false for any other. */
+    boolean handle(Message message) {
         if (!(message.body() instanceof Message.KeysWanted
                 || message.body() instanceof Message.KeysOffered
                 || message.body() instanceof Message.ValidationRequest

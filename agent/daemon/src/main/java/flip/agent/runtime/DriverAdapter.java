@@ -124,7 +124,7 @@ final class DriverAdapter implements NodeAdapter {
         if (event instanceof Event.DriverEnded ended) {
             drivers.acknowledgeExit(ended.driver());
         }
-        // Thousands of these may come in a row.
+        // Ends of runs and losses are skipped, because thousands may come in a row.
         if (!suspensions.isEmpty() && !(event instanceof Event.RunEnded || event instanceof Event.Lost)) {
             List.copyOf(suspensions.keySet()).forEach(this::checkSuspension);
         }
@@ -132,9 +132,9 @@ final class DriverAdapter implements NodeAdapter {
     }
 
     /**
-     * How long a driver may stay silent before it counts as hung: (L - G) / 2, at least 100 ms. When nothing on this
-     * server goes on, that is half of what is left of a lease, at least. So a hang is noticed before the lease ends,
-     * unless L - G is so short that the 100 ms apply.
+     * How long a driver may stay silent before it counts as hung: (L - G) / 2, at least 100 ms. When this server
+     * freezes, at least L - G of its lease is left. So a hang is noticed before the lease ends, unless L - G is so
+     * short that the 100 ms apply.
      */
     private Duration answerLimit() {
         Timing timing = clusterSpec.configuration().timing();
@@ -215,7 +215,7 @@ final class DriverAdapter implements NodeAdapter {
         return currentRenewal(leaseUntil, now).map(Renewal::nextAt).orElseGet(() -> nextRenewalAt(leaseUntil, now));
     }
 
-    /** Spares most steps a pass over thousands of systems. */
+    /** Returns the last renewal while nothing is due, so that most steps need no pass over thousands of systems. */
     private Optional<Renewal> currentRenewal(Moment leaseUntil, Moment now) {
         return lastRenewal.filter(
                 it -> it.leaseUntil().equals(leaseUntil) && now.plus(SLACK).isBefore(it.nextAt()));
@@ -226,16 +226,16 @@ final class DriverAdapter implements NodeAdapter {
         for (Map.Entry<SystemStep, Held> entry : acquired.entrySet()) {
             SystemSpec spec = clusterSpec.systems().get(entry.getKey().system());
             Held held = entry.getValue();
-            if (spec != null && !held.isOver(now)) { // One that is over starts with an alive only.
+            if (spec != null && !held.isOver(now)) { // Only an alive starts a lease again that is over.
                 DriverLease lease = lease(spec, leaseUntil, now);
-                due = Moment.earlier(due, lease.own() ? ownDue(held) : lease.ownFrom());
+                due = Moment.earlier(due, lease.own() ? ownRenewalAt(held) : lease.ownFrom());
             }
         }
         return due;
     }
 
     /** Renewal of a lease whose length the agent itself sets: when a third of it has passed. */
-    private Moment ownDue(Held held) {
+    private Moment ownRenewalAt(Held held) {
         Duration length = clusterSpec.configuration().timing().pingTimeout();
         return held.until().minus(length.multipliedBy(2).dividedBy(3));
     }
@@ -267,7 +267,7 @@ final class DriverAdapter implements NodeAdapter {
         Moment until = lease.until();
         // A lease of the quorum is passed on at once. It may be shorter than the agent's own from
         // before a change to stop. A lease of the agent's own is renewed now and then.
-        boolean due = lease.own() ? !ownDue(held).isAfter(now.plus(SLACK)) : !until.equals(held.until());
+        boolean due = lease.own() ? !ownRenewalAt(held).isAfter(now.plus(SLACK)) : !until.equals(held.until());
         if (!until.isAfter(now) || !due || (lease.own() && held.isOver(now))) {
             return held;
         }

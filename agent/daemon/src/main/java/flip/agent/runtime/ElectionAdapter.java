@@ -18,7 +18,7 @@ final class ElectionAdapter implements NodeAdapter, NodeBridge.NodeAccess {
     private final BiConsumer<ServerId, byte[]> network;
 
     /** State that the elections were told last. */
-    private NodeState told = NodeState.NONE;
+    private NodeState published = NodeState.NONE;
 
     private boolean running;
 
@@ -56,8 +56,8 @@ final class ElectionAdapter implements NodeAdapter, NodeBridge.NodeAccess {
 
     private void publishState() {
         NodeState state = running ? node.electionState(clock.now()) : NodeState.NONE;
-        if (!state.equals(told)) {
-            told = state;
+        if (!state.equals(published)) {
+            published = state;
             bridge.stateChanged(state);
         }
     }

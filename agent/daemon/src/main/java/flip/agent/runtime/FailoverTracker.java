@@ -81,18 +81,18 @@ final class FailoverTracker {
     /** Time for which a report waits for its failover. It may come before this server has the view. */
     private static final Duration REPORT_RETENTION = Duration.ofSeconds(2);
 
-    /** Most open failovers that are all looked at after each step. */
+    /** Most open failovers that are all scanned after each step. */
     private static final int MAX_EAGER_FAILOVERS = 16;
 
     /** Shortest time between two scans of more failovers. Their gaps may come out a little too long. */
     private static final Duration SCAN_INTERVAL = Duration.ofMillis(50);
 
-    private record Heard(ServerId from, Message.Report report, Moment at) {}
+    private record ReceivedReport(ServerId from, Message.Report report, Moment at) {}
 
     private record Silence(Moment lastHeard, Moment suspected) {}
 
     /** End of this server's lease, and the plan at that time. */
-    private record Lapse(Moment at, Plan plan) {}
+    private record LeaseLoss(Moment at, Plan plan) {}
 
     private final ServerId self;
     private final Node node;
@@ -108,7 +108,7 @@ final class FailoverTracker {
     /** When each server asked to leave, which it does right after its release. */
     private final Map<ServerId, Moment> leftAt = new HashMap<>();
 
-    private final List<Heard> reports = new ArrayList<>();
+    private final List<ReceivedReport> reports = new ArrayList<>();
 
     /** Limits the messages with reports. A thousand systems may move at once, and the move comes first. */
     private final RateLimit sends = new RateLimit(Duration.ofMillis(10), 128);
@@ -121,19 +121,19 @@ final class FailoverTracker {
     private long acceptedEpoch;
     private Moment acceptedAt = Moment.NEVER;
     private Moment leaseUntil = Moment.NEVER;
-    private Optional<Lapse> lapse = Optional.empty();
+    private Optional<LeaseLoss> leaseLoss = Optional.empty();
     private boolean leased;
 
     /** Latest moment at which this server had no lease. */
     private Moment unleasedAt = Moment.NEVER;
 
-    /** Latest moment at which the witness has named a winner. */
+    /** Latest moment at which a server has got the casting vote. */
     private Moment witnessDecidedAt = Moment.NEVER;
 
     /** Length and end of the last pause of this process that may have cost it its lease. */
-    private Duration stall = Duration.ZERO;
+    private Duration pauseLength = Duration.ZERO;
 
-    private Moment stallEndedAt = Moment.NEVER;
+    private Moment pauseEndedAt = Moment.NEVER;
 
     /** Latest moment at which the others may have gone on without this server. */
     private Moment absentAt = Moment.NEVER;
@@ -171,7 +171,7 @@ final class FailoverTracker {
                 assign(now, time, before, assigned);
             } else if (notice instanceof Notice.ReportHeard told
                     && (told.report() instanceof Message.LastServed || told.report() instanceof Message.Acquired)) {
-                reports.add(new Heard(told.from(), told.report(), now));
+                reports.add(new ReceivedReport(told.from(), told.report(), now));
             } else if (notice instanceof Notice.Generic told && told.code() == Notice.Code.LEASE_LOST) {
                 reportReleases();
             } else if (notice instanceof Notice.Generic told && told.code() == Notice.Code.WITNESS_DECIDED) {
@@ -200,7 +200,7 @@ final class FailoverTracker {
     }
 
     /** Drops the failovers that have not ended. */
-    void forget() {
+    void clear() {
         open.clear();
     }
 
@@ -219,7 +219,7 @@ final class FailoverTracker {
         Multimaps.asMap(bySystem).values().forEach(listener::releasedWithoutQuorum);
     }
 
-    private void tellAll(Moment now, Message.Report report) {
+    private void broadcast(Moment now, Message.Report report) {
         ImmutableList<ServerId> others = plan.view().serverStates().keySet().stream()
                 .filter(it -> !it.equals(self) && plan.view().isUp(it))
                 .collect(ImmutableList.toImmutableList());
@@ -247,29 +247,29 @@ final class FailoverTracker {
 
     private void notePause(Moment now, Duration length) {
         if (length.compareTo(plan.timing().pingTimeout().dividedBy(2)) >= 0) {
-            stall = length;
-            stallEndedAt = now;
+            pauseLength = length;
+            pauseEndedAt = now;
         }
     }
 
     /** Names a pause that this server has just had, and the timings that would outlast it. */
-    private Optional<String> stallAdvice(Moment now) {
-        if (now.isAfter(stallEndedAt.plus(plan.timing().longestBinding()).plus(STALL_TIMEOUT))) {
+    private Optional<String> pauseAdvice(Moment now) {
+        if (now.isAfter(pauseEndedAt.plus(plan.timing().longestBinding()).plus(STALL_TIMEOUT))) {
             return Optional.empty();
         }
         Timing vm = TimingReader.VM;
         boolean isVmEnough = plan.timing().pingTimeout().compareTo(vm.pingTimeout()) < 0
-                && stall.plus(vm.gossipInterval().multipliedBy(2)).compareTo(vm.pingTimeout()) <= 0;
+                && pauseLength.plus(vm.gossipInterval().multipliedBy(2)).compareTo(vm.pingTimeout()) <= 0;
         return Optional.of("%s had paused for %d ms. %s"
                 .formatted(
                         self,
-                        stall.toMillis(),
+                        pauseLength.toMillis(),
                         isVmEnough
                                 ? "With \"profile\": \"vm\" in place of other timings, such a pause moves nothing."
                                 : "Only a longer ping_timeout outlasts such a pause."));
     }
 
-    /** No timing spares the junior of a pair its wait for the gateway. */
+    /** Returns advice on a slow store. For a gateway there is none, because no timing shortens that wait. */
     private String witnessAdvice() {
         return plan.clusterSpec().configuration().witness() instanceof Witness.Store
                 ? " `flip doctor` tries it, and names the ping_timeout that it needs."
@@ -282,11 +282,11 @@ final class FailoverTracker {
         if (!leased) {
             unleasedAt = now;
             if (hadLease) {
-                lapse = Optional.of(new Lapse(Moment.earlier(now, leaseUntil), plan));
+                leaseLoss = Optional.of(new LeaseLoss(Moment.earlier(now, leaseUntil), plan));
             }
         } else {
-            lapse.filter(it -> it.at().isAfter(absentAt)).ifPresent(it -> openOutages(now, time, it));
-            lapse = Optional.empty();
+            leaseLoss.filter(it -> it.at().isAfter(absentAt)).ifPresent(it -> openOutages(now, time, it));
+            leaseLoss = Optional.empty();
         }
         leaseUntil = Moment.later(leaseUntil, node.leaseUntil());
     }
@@ -295,7 +295,7 @@ final class FailoverTracker {
      * Records the data that this server released without a lease, and now takes again. Only now is it certain that no
      * other server had them.
      */
-    private void openOutages(Moment now, Instant time, Lapse ended) {
+    private void openOutages(Moment now, Instant time, LeaseLoss ended) {
         for (SystemSpec spec : plan.systems().values()) {
             if (spec.policy() != SystemSpec.NoQuorumPolicy.STOP || spec.kind() == SystemSpec.Kind.REPLICATE) {
                 continue;
@@ -316,9 +316,9 @@ final class FailoverTracker {
                 timeline.mark(Stage.RELEASED, ended.at(), self, true);
                 OpenFailover outage =
                         new OpenFailover(spec, groups, self, Cause.LEASE_LOST, self + " lost its lease", timeline);
-                outage.witnessed = true;
+                outage.isObserved = true;
                 outage.retarget(now, List.of(self));
-                outage.advice = stallAdvice(now)
+                outage.advice = pauseAdvice(now)
                         .or(
                                 () -> Optional.of(
                                         witnessDecidedAt.isAfter(ended.at())
@@ -369,7 +369,7 @@ final class FailoverTracker {
             failover.begin(now, before.view());
             failover.retarget(now, assigned.to());
             if (cause.isFailure() && assigned.from().contains(self)) {
-                stallAdvice(now).ifPresent(it -> failover.advice = Optional.of(it));
+                pauseAdvice(now).ifPresent(it -> failover.advice = Optional.of(it));
             }
             open.put(system, failover);
         }
@@ -458,7 +458,7 @@ final class FailoverTracker {
         private Moment waitsSince = Moment.NEVER;
 
         /** Whether this server has been up all the time. */
-        private boolean witnessed;
+        private boolean isObserved;
 
         /** Whether the move waits for {@code flip resume}. */
         private boolean paused;
@@ -499,18 +499,18 @@ final class FailoverTracker {
         /** Marks the steps before the agreement. */
         void begin(Moment now, View before) {
             boolean isNextView = plan.epoch() == before.epoch() + 1;
-            witnessed = plan.view().isUp(self) && (isNextView || leaseUntil.isAfter(now));
-            if (!witnessed) {
+            isObserved = plan.view().isUp(self) && (isNextView || leaseUntil.isAfter(now));
+            if (!isObserved) {
                 timeline.missedAgreement();
             }
             if (cause == Cause.UNHEALTHY && from.equals(self)) {
                 // What came before this server had the data belongs to an earlier failover.
                 lastServed = node.lastServed(spec.name())
                         .map(it -> Moment.later(it, acquiredAt.getOrDefault(spec.name(), it)));
-                lastServed.ifPresent(at -> tellAll(now, new Message.LastServed(spec.name(), now.since(at))));
+                lastServed.ifPresent(at -> broadcast(now, new Message.LastServed(spec.name(), now.since(at))));
             } else if (cause == Cause.SERVER_DOWN) {
                 markSilence(now);
-            } else if (witnessed && !plan.view().isUp(from)) {
+            } else if (isObserved && !plan.view().isUp(from)) {
                 timeline.mark(Stage.RELEASED, leftAt.getOrDefault(from, now), from, true);
             }
         }
@@ -523,11 +523,11 @@ final class FailoverTracker {
             if (from.equals(self) && !leaseUntil.equals(Moment.NEVER)) {
                 heard = Moment.earlier(now, leaseUntil).minus(timing.pingTimeout());
                 timeline.mark(Stage.LAST_HEARD, heard, from, true);
-            } else if (!witnessed
+            } else if (!isObserved
                     || member == null
                     || member.incarnation().identity() == 0
                     || (silence != null && silence.lastHeard().isBefore(absentAt))) {
-                witnessed = false; // The silence may be older than this agent, or be its own fault.
+                isObserved = false; // The silence may be older than this agent, or be its own fault.
                 return;
             } else if (silence != null) {
                 heard = silence.lastHeard();
@@ -538,7 +538,7 @@ final class FailoverTracker {
                 } else if (unleasedAt.isAfter(heard.plus(timing.longestBinding()))) {
                     advice = Optional.of("The failover waited for a quorum. No setting shortens that.");
                 }
-            } else { // Only the voters have watched it, and they wait for so long.
+            } else { // Only the voters have timed the silence, and they wait for L + g.
                 heard = now.minus(timing.longestBinding());
                 timeline.mark(Stage.LAST_HEARD, heard, from, true);
             }
@@ -556,7 +556,7 @@ final class FailoverTracker {
             listData();
             OpenFailover part = new OpenFailover(spec, some, from, cause, reason, timeline.copy());
             part.to = to;
-            part.witnessed = witnessed;
+            part.isObserved = isObserved;
             part.paused = paused;
             part.stalled = stalled;
             part.lastServed = lastServed;
@@ -584,7 +584,7 @@ final class FailoverTracker {
         }
 
         void planChanged(Moment now, Instant time) {
-            witnessed &= plan.view().isUp(self);
+            isObserved &= plan.view().isUp(self);
             groups.removeIf(it -> !plan.groups().containsKey(new DataGroupName(spec.name(), it)));
             listData();
             if (paused && !plan.revision().isPaused()) {
@@ -612,7 +612,7 @@ final class FailoverTracker {
                     && (paused || to.contains(from))) {
                 return to.contains(from); // In a pause, the former owner keeps the data.
             }
-            if (groups.isEmpty() || (!witnessed && !to.isEmpty())) {
+            if (groups.isEmpty() || (!isObserved && !to.isEmpty())) {
                 listener.changed(toRecord().abandoned());
                 return true;
             }
@@ -645,13 +645,13 @@ final class FailoverTracker {
                     && node.stateOf(data.get(0)) == HoldingState.ALIVE;
             if (waitsForSuccessor && !isServing) {
                 timeline.servedUntil(now);
-                tellAll(now, new Message.LastServed(spec.name(), Duration.ZERO));
+                broadcast(now, new Message.LastServed(spec.name(), Duration.ZERO));
             }
             waitsForSuccessor = isServing;
         }
 
         private void markLastServed() {
-            for (Heard each : reports) {
+            for (ReceivedReport each : reports) {
                 if (each.from().equals(from)
                         && each.report() instanceof Message.LastServed served
                         && served.system().equals(spec.name())) {
@@ -669,7 +669,7 @@ final class FailoverTracker {
 
         /** Marks the end, if the new owner has all the data. */
         private boolean hasEnded(Moment now, @Nullable MemberStatus owner) {
-            for (Heard each : reports) {
+            for (ReceivedReport each : reports) {
                 if (to.contains(each.from())
                         && each.report() instanceof Message.Acquired acquired
                         && acquired.system().equals(spec.name())
@@ -685,7 +685,7 @@ final class FailoverTracker {
             if (to.contains(self)) {
                 acquiredAt.put(spec.name(), now);
                 if (cause != Cause.LEASE_LOST) {
-                    tellAll(
+                    broadcast(
                             now,
                             new Message.Acquired(spec.name(), groups.iterator().next(), timeline.gap()));
                 }
@@ -717,7 +717,7 @@ final class FailoverTracker {
             if (!owner.flags().contains(Header.Flag.DATA_MISSING)) {
                 return true;
             }
-            // It may lack only other data. Its list of those tells, if that is complete.
+            // The owner may lack only other data. Its list of overdue groups shows that, if the list is complete.
             OverdueGroups overdue = owner.overdueGroups();
             return now.minus(owner.silent()).isAfter(waitsSince.plus(STALL_TIMEOUT))
                     && overdue.configVersion() == plan.view().configVersion().version()

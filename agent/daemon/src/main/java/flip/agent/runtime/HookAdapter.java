@@ -34,12 +34,12 @@ final class HookAdapter implements NodeAdapter {
 
     @Override
     public void runStarted(Run run) {
-        hooks.begins(run);
+        hooks.runStarted(run);
     }
 
     @Override
     public void runEnded(long id, RunOutcome outcome) {
-        hooks.ended(id, outcome);
+        hooks.runEnded(id, outcome);
     }
 
     @Override

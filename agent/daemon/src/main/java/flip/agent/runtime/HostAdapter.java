@@ -89,7 +89,7 @@ final class HostAdapter implements NodeAdapter, AutoCloseable {
     /** Addresses of other servers that were here at the last scan. Only on the event loop. */
     private ImmutableSet<DatumName> misplaced = ImmutableSet.of();
 
-    /** Those of them that were there at the scan before, too, although they are released. */
+    /** Misplaced addresses that were also here at the scan before, although flip has removed them. */
     private volatile ImmutableSet<DatumName> returning = ImmutableSet.of();
 
     /**
@@ -122,8 +122,9 @@ final class HostAdapter implements NodeAdapter, AutoCloseable {
 
     @Override
     public void start() {
-        // Before this server comes up. Otherwise others would release data for it that it cannot hold.
-        judge(firstScan.facts());
+        // The first scan counts before this server comes up. Otherwise others would release data for it that it cannot
+        // hold.
+        evaluate(firstScan.facts());
         watch.setLinkListener(monitor::linksChanged);
         monitor.scanWithin(Duration.ZERO);
     }
@@ -154,7 +155,7 @@ final class HostAdapter implements NodeAdapter, AutoCloseable {
         }
     }
 
-    private void judge(HostFacts facts) {
+    private void evaluate(HostFacts facts) {
         Moment now = clock.now();
         defects = facts.defects();
         fitness.scanned(now, facts).forEach((system, it) -> input.submit(new Event.Checked(system, it)));
@@ -214,9 +215,9 @@ final class HostAdapter implements NodeAdapter, AutoCloseable {
         misplaced = now;
     }
 
-    /** Has an address put back that somebody removed unnoticed, as where no address watch runs. */
+    /** Reports held addresses that are missing at two scans in a row. Without a watch, nothing else notices that. */
     private void findRemoved(ImmutableSet<DatumName> absent) {
-        // These may be on their former interfaces.
+        // Addresses with former settings may be on their former interfaces.
         ImmutableSet<DatumName> outdated =
                 absent.stream().filter(node::isOutdated).collect(ImmutableSet.toImmutableSet());
         monitor.setOutdated(outdated);
@@ -274,10 +275,10 @@ final class HostAdapter implements NodeAdapter, AutoCloseable {
 
             input.execute(() -> {
                 findMisplaced(scan.present());
-                judge(scan.facts());
+                evaluate(scan.facts());
                 findRemoved(scan.absent());
             });
-            linkProber.update(scan.probed()); // Last: it may block, and facts count from when they are judged.
+            linkProber.update(scan.probed()); // This comes last, because it may block.
         }
 
         @Override

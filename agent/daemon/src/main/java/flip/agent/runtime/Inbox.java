@@ -45,7 +45,7 @@ final class Inbox {
     private final List<Runnable> deferred = new ArrayList<>();
     private int waitingDriverEnds;
     private int activeRuns;
-    private boolean isPlanned;
+    private boolean isScheduled;
 
     Inbox(EventLoop loop, Consumer<Event> node) {
         this.loop = loop;
@@ -89,12 +89,12 @@ final class Inbox {
         } else {
             events.add(event);
         }
-        plan(activeRuns > MANY_RUNS ? BATCH_DELAY : Duration.ZERO);
+        schedule(activeRuns > MANY_RUNS ? BATCH_DELAY : Duration.ZERO);
     }
 
-    private void plan(Duration wait) {
-        if (!isPlanned) {
-            isPlanned = true;
+    private void schedule(Duration wait) {
+        if (!isScheduled) {
+            isScheduled = true;
             // A timer, not a task: the loop then reads its sockets first.
             Future<?> unused = loop.schedule(this::turn, wait.toNanos(), TimeUnit.NANOSECONDS);
         }
@@ -120,9 +120,9 @@ final class Inbox {
                 deferred.clear();
             }
         }
-        isPlanned = false;
+        isScheduled = false;
         if (!events.isEmpty() || !checks.isEmpty()) {
-            plan(Duration.ZERO);
+            schedule(Duration.ZERO);
         }
     }
 

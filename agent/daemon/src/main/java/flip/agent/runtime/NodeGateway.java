@@ -28,21 +28,21 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** The way from other threads to the node that runs now. It is asked on its own event loop. */
+/** Gives other threads access to the current node. Each query runs on the node's event loop. */
 public final class NodeGateway implements ClusterAccess {
     /** Longest wait for the event loop. A command waits for 5 s, and gets the reason. */
     private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(4);
 
-    private volatile Optional<RunningNode> running = Optional.empty();
+    private volatile Optional<RunningNode> current = Optional.empty();
 
-    /** Takes another node. */
-    public void attach(RunningNode present) {
-        running = Optional.of(present);
+    /** Sets the node that later calls go to. */
+    public void attach(RunningNode running) {
+        current = Optional.of(running);
     }
 
     /** The node that runs now. Throws {@link AgentUnavailableException} before the first. */
     public RunningNode running() {
-        return running.orElseThrow(() -> new AgentUnavailableException("the agent is starting; try again"));
+        return current.orElseThrow(() -> new AgentUnavailableException("the agent is starting; try again"));
     }
 
     /**
@@ -50,16 +50,16 @@ public final class NodeGateway implements ClusterAccess {
      * the effect of a command that has ended.
      */
     public <T> T query(Function<RunningNode, T> question) {
-        return ask(present -> {
-            present.node().snapshots().flush();
-            return question.apply(present);
+        return ask(running -> {
+            running.loop().snapshots().flush();
+            return question.apply(running);
         });
     }
 
     private <T> T ask(Function<RunningNode, T> question) {
-        RunningNode present = running();
+        RunningNode running = running();
         try {
-            return CompletableFuture.supplyAsync(() -> question.apply(present), present.node()::execute)
+            return CompletableFuture.supplyAsync(() -> question.apply(running), running.loop()::execute)
                     .orTimeout(REPLY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                     .join();
         } catch (RejectedExecutionException e) {
@@ -72,31 +72,31 @@ public final class NodeGateway implements ClusterAccess {
         }
     }
 
-    /** Has the event loop do something. An exception there is a broken invariant. */
+    /** Runs a task on the event loop. An exception there is a broken invariant. */
     private void submit(Consumer<RunningNode> task) {
-        running.ifPresent(present -> present.node().execute(() -> task.accept(present)));
+        current.ifPresent(running -> running.loop().execute(() -> task.accept(running)));
     }
 
     @Override
     public Optional<Agreed> agreed() {
-        return query(present -> {
-            NodeLoop loop = present.node();
+        return query(running -> {
+            NodeLoop loop = running.loop();
             return inForce(new Agreed(loop.view(), loop.clusterSpec(), loop.isLeased()));
         });
     }
 
     @Override
     public Optional<Agreed> lastAgreed() {
-        RunningNode present = running();
-        NodeSnapshot snapshot = present.snapshot();
-        boolean leased = present.node().remainingLease().compareTo(Duration.ZERO) > 0;
+        RunningNode running = running();
+        NodeSnapshot snapshot = running.snapshot();
+        boolean leased = running.loop().remainingLease().compareTo(Duration.ZERO) > 0;
         return inForce(new Agreed(snapshot.view(), snapshot.clusterSpec(), leased));
     }
 
     @Override
     public <T> Optional<T> await(Supplier<Optional<T>> question, Duration timeout) {
         long deadline = System.nanoTime() + timeout.toNanos();
-        SnapshotPublisher snapshots = running().node().snapshots();
+        SnapshotPublisher snapshots = running().loop().snapshots();
         snapshots.addWaiter();
         try {
             query(RunningNode::snapshot);
@@ -132,22 +132,22 @@ public final class NodeGateway implements ClusterAccess {
     @Override
     public Optional<String> whyNot(ClusterSpec next) {
         return query(
-                present -> present.node().node().whyNotPropose(present.node().now(), next.configuration()));
+                running -> running.loop().node().whyNotPropose(running.loop().now(), next.configuration()));
     }
 
     @Override
     public CompletableFuture<Notice.ProposalEnded> propose(long base, ClusterSpec next) {
         CompletableFuture<Notice.ProposalEnded> ended = new CompletableFuture<>();
-        submit(present -> {
-            present.node().notices().expectProposal(next.configuration().configVersion(), ended);
-            present.node().dispatch(new Event.Propose(base, next.configuration().text()));
+        submit(running -> {
+            running.loop().notices().expectProposal(next.configuration().configVersion(), ended);
+            running.loop().dispatch(new Event.Propose(base, next.configuration().text()));
         });
         return ended;
     }
 
     @Override
     public void fileRead(ClusterSpec file) {
-        submit(present -> present.node()
+        submit(running -> running.loop()
                 .dispatch(new Event.ConfigRead(file.configuration().text())));
     }
 
@@ -155,8 +155,8 @@ public final class NodeGateway implements ClusterAccess {
     public boolean hasArrived(List<Move> moves) {
         List<Move> placed = moves.stream().filter(it -> !it.to().isEmpty()).toList();
         ImmutableSet<DatumName> names = placed.stream().map(Move::datum).collect(ImmutableSet.toImmutableSet());
-        return ask(present -> {
-            Node node = present.node().node();
+        return ask(running -> {
+            Node node = running.loop().node();
             return placed.stream().allMatch(it -> node.plan().owners(it.datum()).equals(it.to()))
                     && node.held(names).size() == names.size();
         });
@@ -169,12 +169,12 @@ public final class NodeGateway implements ClusterAccess {
 
     @Override
     public Set<ServerId> outdated() {
-        return query(present -> present.node().status().outdatedServers());
+        return query(running -> running.loop().status().outdatedServers());
     }
 
     @Override
     public Set<ServerId> workingVoters() {
-        return query(present -> present.node().status().workingVoters());
+        return query(running -> running.loop().status().workingVoters());
     }
 
     @Override
@@ -189,7 +189,7 @@ public final class NodeGateway implements ClusterAccess {
 
     @Override
     public void send(ServerId to, Message.Body body) {
-        submit(present -> present.node().controlMessages().send(to, body));
+        submit(running -> running.loop().controlMessages().send(to, body));
     }
 
     @Override
@@ -199,6 +199,6 @@ public final class NodeGateway implements ClusterAccess {
 
     @Override
     public void useKeys(KeyRing keys) {
-        submit(present -> present.endpoint().use(keys));
+        submit(running -> running.endpoint().use(keys));
     }
 }

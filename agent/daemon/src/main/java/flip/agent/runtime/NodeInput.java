@@ -3,7 +3,7 @@ package flip.agent.runtime;
 import flip.systems.event.Event;
 import java.util.concurrent.Executor;
 
-/** The ways from an adapter to its node. */
+/** The methods by which an adapter passes events and tasks to its node. */
 interface NodeInput extends Executor {
     /** Runs a task on the event loop. An exception there is a broken invariant. Any thread may call this. */
     @Override

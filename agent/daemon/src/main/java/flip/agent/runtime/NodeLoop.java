@@ -81,7 +81,7 @@ public final class NodeLoop {
     private ClusterSpec clusterSpec;
 
     private boolean isInForce;
-    private boolean over;
+    private boolean stopped;
 
     /**
      * The bound port of a node.
@@ -109,10 +109,13 @@ public final class NodeLoop {
         clusterSpec = settings.clusterSpec();
 
         NodeInput input = new Input();
-        inbox = new Inbox(loop, event -> guarded(() -> pass(event)));
+        inbox = new Inbox(loop, event -> guarded(() -> deliver(event)));
         timer = new NodeTimer(loop, clock, () -> guarded(this::tick));
         disk = new DiskWriter(
-                stateFile, loop, number -> guarded(() -> dispatch(new Event.Persisted(number))), services.broken());
+                stateFile,
+                loop,
+                number -> guarded(() -> dispatch(new Event.Persisted(number))),
+                services.onFatalError());
         clockJumpDetector = new ClockJumpDetector(clock, () -> execute(() -> dispatch(new Event.Ticked())));
         lease = new LeaseTracker(clock, node::leaseUntil);
         output = new TimeSlicedExecutor(System::nanoTime, task -> {
@@ -123,8 +126,9 @@ public final class NodeLoop {
         controlMessages = services.controlMessages(self, this::clusterSpec, this::transmit);
 
         DriverAdapter drivers = new DriverAdapter(
-                services.drivers(), settings, clock, node::leaseUntil, node::isSuspended, this::submitNews);
-        WatchAdapter watch = new WatchAdapter(services.watch(), settings, clock, node::leaseUntil, this::submitNews);
+                services.drivers(), settings, clock, node::leaseUntil, node::isSuspended, this::submitHostEvent);
+        WatchAdapter watch =
+                new WatchAdapter(services.watch(), settings, clock, node::leaseUntil, this::submitHostEvent);
         RunDispatcher runs = new RunDispatcher(node, input, services, drivers, watch, lease);
         LinkProber links = new LinkProber(settings, input, endpoint, loop);
         slowReleases = new SlowReleases(settings.dataDir());
@@ -163,7 +167,7 @@ public final class NodeLoop {
             dispatch(new Event.Ticked());
             // The time until this first step was the start of the agent, and no pause.
             notices.drop(Notice.Code.PROCESS_PAUSED);
-            if (!over) {
+            if (!stopped) {
                 adapters.forEach(NodeAdapter::start);
                 started.run();
             }
@@ -187,8 +191,8 @@ public final class NodeLoop {
 
     /** Passes an event ahead of the queue; false if no node runs. Only on the event loop. */
     public boolean dispatch(Event event) {
-        inbox.passChecks(); // First, or the node could take data despite a failed check.
-        return pass(event);
+        inbox.passChecks(); // Checks go first, or the node could take data despite a failed one.
+        return deliver(event);
     }
 
     /** Takes a payload from the network. Only on the event loop. */
@@ -200,11 +204,11 @@ public final class NodeLoop {
         guarded(() -> {
             try {
                 Message message = Wire.decode(payload);
-                if (controlMessages.take(message)) {
+                if (controlMessages.handle(message)) {
                     return;
                 }
                 if (way == PayloadReceiver.Transport.DATAGRAM) {
-                    // First, because the answer needs the address.
+                    // The address is recorded before the step, because the answer needs it.
                     addresses.received(from, message);
                 }
                 dispatch(new Event.Received(message));
@@ -217,7 +221,7 @@ public final class NodeLoop {
 
     /** Cuts the node off from all events. Only on the event loop. */
     void stop() {
-        over = true;
+        stopped = true;
         timer.cancel();
         snapshots.stop();
         clockJumpDetector.close();
@@ -317,16 +321,16 @@ public final class NodeLoop {
                 task.run();
             } finally {
                 notices.flush();
-                if (over) {
+                if (stopped) {
                     output.drain(); // There may be no further turn.
                 }
             }
-            if (!over) {
+            if (!stopped) {
                 adapters.forEach(NodeAdapter::taskEnded);
             }
         } catch (RuntimeException | Error e) {
-            over = true;
-            services.broken().accept(e);
+            stopped = true;
+            services.onFatalError().accept(e);
         }
     }
 
@@ -337,8 +341,8 @@ public final class NodeLoop {
         dispatch(new Event.Ticked());
     }
 
-    private boolean pass(Event event) {
-        if (over) {
+    private boolean deliver(Event event) {
+        if (stopped) {
             return false;
         }
         if (event instanceof Event.Reported batch) {
@@ -349,12 +353,12 @@ public final class NodeLoop {
         for (NodeAdapter adapter : adapters) {
             adapter.stepped(event);
         }
-        wake();
+        scheduleTimer();
         return true;
     }
 
     /** Takes an event of a driver or the watch, on any thread. */
-    private void submitNews(Event event) {
+    private void submitHostEvent(Event event) {
         host.submit(event);
     }
 
@@ -379,7 +383,7 @@ public final class NodeLoop {
     }
 
     private void step(Event event) {
-        if (over) {
+        if (stopped) {
             return;
         }
         Moment now = clock.now();
@@ -389,8 +393,8 @@ public final class NodeLoop {
         node.step(now, event, world);
         lease.refresh();
         refreshClusterSpec();
-        if (view().epoch() == epoch || over) {
-            // After the write of the state has begun. To seal and send takes a good part of its time.
+        if (view().epoch() == epoch || stopped) {
+            // Messages go out after the write of the state has begun, so that sealing and sending overlap with it.
             sendUnsent();
         }
         services.stepRecorder().stepEnded();
@@ -410,8 +414,8 @@ public final class NodeLoop {
         unsent.clear();
     }
 
-    private void wake() {
-        if (over) {
+    private void scheduleTimer() {
+        if (stopped) {
             return;
         }
         if (node.isAnythingHeld()) {
@@ -462,7 +466,7 @@ public final class NodeLoop {
         @Override
         public void whenCurrent(Runnable task) {
             inbox.afterDriverEnds(() -> guarded(() -> {
-                if (!over && compareClocks()) {
+                if (!stopped && compareClocks()) {
                     dispatch(new Event.Ticked());
                 }
                 task.run();

@@ -33,7 +33,7 @@ import java.util.function.Supplier;
  * @param stepRecorder of the node
  * @param journal keeps the failovers
  * @param elections takes the state of the node, and the packets of elections
- * @param broken gets the cause when an invariant is broken; does not return
+ * @param onFatalError gets the cause when an invariant is broken; does not return
  * @param agreed gets each cluster spec under which data may be held here
  */
 public record NodeServices(
@@ -49,7 +49,7 @@ public record NodeServices(
         StepRecorder stepRecorder,
         EventJournal journal,
         NodeBridge elections,
-        Consumer<Throwable> broken,
+        Consumer<Throwable> onFatalError,
         Consumer<ClusterSpec> agreed) {
 
     ControlMessageHandler controlMessages(

@@ -32,7 +32,7 @@ final class NodeTimer {
         timer = loop.newSucceededFuture(null);
     }
 
-    /** Has the node tick at this moment, and not as set before. */
+    /** Sets the moment of the next tick, in place of the former one. */
     void set(Moment at) {
         Moment now = clock.now();
         long leftNanos = at.since(now).toNanos();

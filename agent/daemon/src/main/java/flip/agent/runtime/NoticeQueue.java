@@ -49,7 +49,7 @@ final class NoticeQueue {
         waiting.removeIf(it -> it instanceof Notice.Generic told && told.code() == code);
     }
 
-    /** Names who waits for the end of a proposal. */
+    /** Registers a future that the end of that proposal completes. */
     void expectProposal(ConfigVersion proposed, CompletableFuture<Notice.ProposalEnded> ended) {
         proposals.values().removeIf(CompletableFuture::isDone);
         proposals.put(proposed, ended);
@@ -73,7 +73,7 @@ final class NoticeQueue {
             failovers.update(now, time, due);
         } catch (RuntimeException e) { // The record of a failover must not stop the failover.
             Threads.report(e);
-            failovers.forget();
+            failovers.clear();
         }
     }
 }

@@ -144,7 +144,7 @@ final class ReachabilityAdapter implements NodeAdapter {
                     .map(InetSocketAddress::getAddress);
             // Without a thread there is no result, and the last one stands.
             Future<?> unused = Threads.supplyAsync(() -> ping(address, owner))
-                    .thenAccept(outcome -> input.execute(() -> pings.pinged(now, datum, weigh(datum, outcome))));
+                    .thenAccept(outcome -> input.execute(() -> pings.pinged(now, datum, classify(datum, outcome))));
         });
     }
 
@@ -181,7 +181,7 @@ final class ReachabilityAdapter implements NodeAdapter {
     }
 
     /** A missed ping counts only if the address should have answered it. */
-    private AddressPings.Outcome weigh(DatumName datum, AddressPings.Outcome outcome) {
+    private AddressPings.Outcome classify(DatumName datum, AddressPings.Outcome outcome) {
         if (outcome != AddressPings.Outcome.MISSED) {
             return outcome;
         }

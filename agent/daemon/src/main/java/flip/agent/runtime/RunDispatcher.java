@@ -135,7 +135,7 @@ final class RunDispatcher implements NodeAdapter {
         if (run.resourceAgent() instanceof ResourceAgent.Driver) {
             drivers.run(run, timed, loop::submit);
         } else {
-            lease.refresh(); // It may have begun in this very step.
+            lease.refresh(); // The lease may have begun in this very step.
             services.scripts().run(watch.beforeScript(run), lease::remaining, timed);
         }
     }

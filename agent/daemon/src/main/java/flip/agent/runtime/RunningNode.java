@@ -58,13 +58,13 @@ public final class RunningNode implements AutoCloseable {
     /** Time for the disk to write the last state. */
     private static final Duration FINAL_WRITE_TIMEOUT = Duration.ofSeconds(2);
 
-    /** The same before a switch to another cluster. A restart would only repeat the slow writes. */
+    /** Time for that write before a switch to another cluster. A restart would only repeat the slow writes. */
     private static final Duration SWITCH_WRITE_TIMEOUT = Duration.ofSeconds(20);
 
     private static final Logger log = LoggerFactory.getLogger(RunningNode.class);
 
-    private final EventLoop loop;
-    private final NodeLoop node;
+    private final EventLoop eventLoop;
+    private final NodeLoop loop;
     private final ServerAddresses addresses;
     private final SealedEndpoint endpoint;
     private final AddressWatch watch;
@@ -107,7 +107,7 @@ public final class RunningNode implements AutoCloseable {
         Optional<Roster> newerFile = Optional.of(configuration.roster())
                 .filter(it -> ConfigPolicy.isNewer(settings.clusterSpec(), inForce.clusterSpec()));
         addresses = new ServerAddresses(roster, at.getAddress(), settings.bind(), newerFile, names.known(), names);
-        loop = group.next();
+        eventLoop = group.next();
         // Data that were acquired under an older cluster spec may still have to be released.
         nodeServices.clusterSpecs().all().forEach(nodeServices.agreed());
 
@@ -118,8 +118,8 @@ public final class RunningNode implements AutoCloseable {
         programs = nodeServices.programs();
         self = settings.self();
         NodeLoop.Port port = new NodeLoop.Port(endpoint, addresses);
-        node = new NodeLoop(core, loop, clock, inForce, port, file, nodeServices);
-        node.start(() -> receiver = node::received);
+        loop = new NodeLoop(core, eventLoop, clock, inForce, port, file, nodeServices);
+        loop.start(() -> receiver = loop::received);
     }
 
     /** Refuses the state of another server. A host that was renamed would speak for a server that may still run. */
@@ -149,16 +149,16 @@ public final class RunningNode implements AutoCloseable {
     }
 
     public CompletableFuture<NodeExit> nodeExit() {
-        return node.nodeExit();
+        return loop.nodeExit();
     }
 
     /** The latest snapshot. Any thread may call this. */
     public NodeSnapshot snapshot() {
-        return node.snapshots().latest();
+        return loop.snapshots().latest();
     }
 
-    public NodeLoop node() {
-        return node;
+    public NodeLoop loop() {
+        return loop;
     }
 
     /** Only on the event loop. */
@@ -169,7 +169,7 @@ public final class RunningNode implements AutoCloseable {
     /** Returns the context that programs would get under that configuration. */
     HookContext hookContext(ClusterSpec next) {
         Plan plan = new Plan(next, snapshot().view(), self);
-        return new HookContext(self, node::execute, node::submit, () -> plan, programs, plugins);
+        return new HookContext(self, loop::execute, loop::submit, () -> plan, programs, plugins);
     }
 
     public SealedEndpoint endpoint() {
@@ -178,44 +178,44 @@ public final class RunningNode implements AutoCloseable {
 
     /** Notes that somebody reads the status, so that the host is scanned more often. Any thread may call this. */
     public void statusWasRead() {
-        node.host().resetBackoff();
+        loop.host().resetBackoff();
     }
 
     /** Problems of this host that any thread may ask for. That may take milliseconds. */
     public List<Problem> hostProblems() {
         List<Problem> problems =
-                new ArrayList<>(node.host().problems(snapshot().view().isFormed()));
+                new ArrayList<>(loop.host().problems(snapshot().view().isFormed()));
         endpoint.problem().ifPresent(it -> problems.add(Problem.of(ProblemCode.LISTEN_ADDRESS_LOST, it)));
         watch.problem().ifPresent(it -> problems.add(Problem.of(ProblemCode.WATCH_FAILED, it)));
         plugins.problems().forEach(it -> problems.add(Problem.of(ProblemCode.PLUGIN_FAILED, it)));
-        problems.addAll(node.slowReleases().warnings());
+        problems.addAll(loop.slowReleases().warnings());
         return problems;
     }
 
     /** Passes an event to the node. */
     public void submit(Event event) {
-        node.submit(event);
+        loop.submit(event);
     }
 
     /** Stops the node, and returns whether its last state is on the disk. Only then may another node use the disk. */
     public boolean stopAndFinishDisk() {
         stop();
-        return node.disk().close(SWITCH_WRITE_TIMEOUT);
+        return loop.disk().close(SWITCH_WRITE_TIMEOUT);
     }
 
     @Override
     public void close() {
         stop();
-        node.host().close();
+        loop.host().close();
         endpoint.close();
         addresses.close();
-        node.slowReleases().close();
-        boolean done = node.disk().close(FINAL_WRITE_TIMEOUT);
+        loop.slowReleases().close();
+        boolean done = loop.disk().close(FINAL_WRITE_TIMEOUT);
         log.debug("the last state {}", done ? "is on the disk" : "could not be written");
     }
 
     private void stop() {
-        loop.submit(node::stop).awaitUninterruptibly(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        eventLoop.submit(loop::stop).awaitUninterruptibly(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     /** Loads the persistent state; empty for a new server, or one whose disk was lost. */

@@ -53,7 +53,7 @@ final class SnapshotPublisher {
         return next;
     }
 
-    /** Has snapshots follow each step sooner, until {@link #removeWaiter}. Any thread may call both. */
+    /** Shortens the delay between a step and its snapshot, until {@link #removeWaiter}. Any thread may call both. */
     void addWaiter() {
         waiters.incrementAndGet();
     }

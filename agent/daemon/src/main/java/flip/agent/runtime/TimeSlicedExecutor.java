@@ -21,7 +21,7 @@ final class TimeSlicedExecutor implements Executor {
     private final Queue<Runnable> waiting = new ArrayDeque<>();
 
     private long usedNanos;
-    private boolean isPlanned;
+    private boolean isScheduled;
 
     /** {@code nextTurn} runs a task after the loop has read its sockets. */
     TimeSlicedExecutor(LongSupplier nanoTime, Executor nextTurn) {
@@ -43,8 +43,8 @@ final class TimeSlicedExecutor implements Executor {
     }
 
     private void runSlice() {
-        if (!isPlanned && !waiting.isEmpty()) {
-            isPlanned = true;
+        if (!isScheduled && !waiting.isEmpty()) {
+            isScheduled = true;
             nextTurn.execute(this::beginSlice);
         }
         while (!waiting.isEmpty() && (usedNanos < SLICE.toNanos() || waiting.size() > MAX_WAITING)) {
@@ -55,7 +55,7 @@ final class TimeSlicedExecutor implements Executor {
     }
 
     private void beginSlice() {
-        isPlanned = false;
+        isScheduled = false;
         usedNanos = 0;
         runSlice();
     }

@@ -52,7 +52,7 @@ import org.slf4j.LoggerFactory;
  * clock, socket, disk or script, and does not reach the node of this server.
  */
 public final class WarmUpCluster {
-    /** Addresses and ports are there because they must be. Nothing is ever sent to them. */
+    /** The reader requires addresses and ports. Nothing is ever sent to them. */
     private static final String CONFIGURATION = """
             {
               "quorum": 2, "gossip_interval": 1000, "ping_timeout": 1500,
@@ -73,22 +73,22 @@ public final class WarmUpCluster {
     /** Enough for each kind of takeover. With more, Java would compile megabytes of code. */
     private static final int MOVES = 3;
 
-    /** Rests, as a multiple of the time between them: the node needs the processor. */
-    private static final int RESTS = 9;
+    /** Idle time as a multiple of the busy time, because the real node needs the processor. */
+    private static final int IDLE_FACTOR = 9;
 
     /** Time limit. On a slow host fewer takeovers must do. */
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private static final Logger log = LoggerFactory.getLogger(WarmUpCluster.class);
 
-    /** Longest time without a rest. The node must not wait for longer. */
+    /** Longest busy time. The node must not wait for longer. */
     private static final long SLICE_NANOS = 5_000_000;
 
-    private final Duration longest;
-    private final int rests;
+    private final Duration timeout;
+    private final int idleFactor;
     private final long startNanos = System.nanoTime();
-    private long restedNanos = startNanos;
-    private final TreeMap<ServerId, Player> players = new TreeMap<>();
+    private long idledAtNanos = startNanos;
+    private final TreeMap<ServerId, SimulatedServer> servers = new TreeMap<>();
     private final Queue<Runnable> next = new ArrayDeque<>();
     private final SplittableRandom random = new SplittableRandom(1);
     private final KeyRing keys = KeyRing.of("warm-up");
@@ -96,45 +96,45 @@ public final class WarmUpCluster {
     private final Opener opener = new Opener(keys);
     private Moment now = new Moment(0);
 
-    private WarmUpCluster(Duration longest, int rests) {
-        this.longest = longest;
-        this.rests = rests;
+    private WarmUpCluster(Duration timeout, int idleFactor) {
+        this.timeout = timeout;
+        this.idleFactor = idleFactor;
     }
 
-    /** Begins to play, on a thread of its own, with a tenth of a processor. */
+    /** Starts the warm-up, on a thread of its own, with a tenth of a processor. */
     public static void begin() {
-        Thread thread = Threads.create("flip-warm-up", () -> play(MOVES, TIMEOUT, RESTS));
+        Thread thread = Threads.create("flip-warm-up", () -> simulate(MOVES, TIMEOUT, IDLE_FACTOR));
         thread.setUncaughtExceptionHandler(
                 (where, cause) -> log.warn("the warm-up failed, so the first takeover takes longer", cause));
         thread.start();
     }
 
     /**
-     * Plays this many takeovers, or fewer if the time is over. Returns how many were completed.
+     * Simulates this many takeovers, or fewer if the time is over. Returns how many were completed.
      *
-     * @param rests length of the rests, as a multiple of the time between them
+     * @param idleFactor idle time, as a multiple of the busy time
      */
-    static int play(int moves, Duration longest, int rests) {
-        WarmUpCluster warmUpCluster = new WarmUpCluster(longest, rests);
-        SERVERS.forEach(id -> warmUpCluster.players.put(id, warmUpCluster.new Player(id)));
-        int done = warmUpCluster.played(moves);
+    static int simulate(int moves, Duration timeout, int idleFactor) {
+        WarmUpCluster warmUpCluster = new WarmUpCluster(timeout, idleFactor);
+        SERVERS.forEach(id -> warmUpCluster.servers.put(id, warmUpCluster.new SimulatedServer(id)));
+        int done = warmUpCluster.runTakeovers(moves);
         log.debug("warm-up: {} takeovers", done);
         return done;
     }
 
-    private int played(int moves) {
-        players.values().forEach(Player::start);
+    private int runTakeovers(int moves) {
+        servers.values().forEach(SimulatedServer::start);
         awaitAllUp();
-        List<Consumer<Player>> faults = List.of(this::failCheck, this::crash, this::leave);
+        List<Consumer<SimulatedServer>> faults = List.of(this::failCheck, this::crash, this::leave);
         int done = 0;
         while (done < moves && !isOver()) {
-            faults.get(done % faults.size()).accept(players.firstEntry().getValue());
+            faults.get(done % faults.size()).accept(servers.firstEntry().getValue());
             done += isOver() ? 0 : 1;
         }
         return done;
     }
 
-    private void failCheck(Player owner) {
+    private void failCheck(SimulatedServer owner) {
         owner.check(Fitness.FALLING);
         owner.check(Fitness.UNFIT);
         await(() -> !owner.holds());
@@ -142,28 +142,28 @@ public final class WarmUpCluster {
         await(owner::holds);
     }
 
-    private void crash(Player owner) {
+    private void crash(SimulatedServer owner) {
         owner.node = Optional.empty();
         restart(owner);
     }
 
-    private void leave(Player owner) {
-        owner.happens(new Event.Leave());
+    private void leave(SimulatedServer owner) {
+        owner.submit(new Event.Leave());
         restart(owner);
     }
 
-    private void restart(Player owner) {
-        await(() -> owner.node.isEmpty() && !players.lastEntry().getValue().seesUp(owner.id));
+    private void restart(SimulatedServer owner) {
+        await(() -> owner.node.isEmpty() && !servers.lastEntry().getValue().seesUp(owner.id));
         owner.start();
         awaitAllUp();
     }
 
     private boolean isOver() {
-        return System.nanoTime() - startNanos > longest.toNanos();
+        return System.nanoTime() - startNanos > timeout.toNanos();
     }
 
     private void awaitAllUp() {
-        await(() -> players.values().stream().allMatch(Player::isUp));
+        await(() -> servers.values().stream().allMatch(SimulatedServer::isUp));
     }
 
     private void await(BooleanSupplier condition) {
@@ -174,10 +174,10 @@ public final class WarmUpCluster {
 
     /** Runs the next task. If there is none, moves the time on. */
     private void step() {
-        long played = System.nanoTime() - restedNanos;
-        if (played > SLICE_NANOS) {
-            LockSupport.parkNanos(played * rests);
-            restedNanos = System.nanoTime();
+        long busyNanos = System.nanoTime() - idledAtNanos;
+        if (busyNanos > SLICE_NANOS) {
+            LockSupport.parkNanos(busyNanos * idleFactor);
+            idledAtNanos = System.nanoTime();
         }
         Runnable first = next.poll();
         if (first != null) {
@@ -185,26 +185,26 @@ public final class WarmUpCluster {
             return;
         }
         Moment wakeAt = Moment.FOREVER;
-        for (Player player : players.values()) {
-            wakeAt = Moment.earlier(wakeAt, player.wakeAt());
+        for (SimulatedServer server : servers.values()) {
+            wakeAt = Moment.earlier(wakeAt, server.wakeAt());
         }
         now = Moment.later(now, wakeAt);
-        for (Player player : players.values()) {
-            if (!player.wakeAt().isAfter(now)) {
-                player.happens(new Event.Ticked());
+        for (SimulatedServer server : servers.values()) {
+            if (!server.wakeAt().isAfter(now)) {
+                server.submit(new Event.Ticked());
             }
         }
     }
 
     /** One server, which carries out each call at once. */
-    private final class Player implements World, FailoverTracker.Listener {
+    private final class SimulatedServer implements World, FailoverTracker.Listener {
         private final ServerId id;
         private Optional<PersistentState> persistentState = Optional.empty();
         private Optional<Node> node = Optional.empty();
         private Optional<FailoverTracker> failovers = Optional.empty();
         private final List<Notice> notices = new ArrayList<>();
 
-        Player(ServerId id) {
+        SimulatedServer(ServerId id) {
             this.id = id;
         }
 
@@ -219,10 +219,10 @@ public final class WarmUpCluster {
                     random.split(),
                     now));
             failovers = node.map(it -> new FailoverTracker(id, it, 0, this));
-            happens(new Event.Ticked());
+            submit(new Event.Ticked());
         }
 
-        void happens(Event event) {
+        void submit(Event event) {
             next.add(() -> node.ifPresent(present -> step(present, event)));
         }
 
@@ -250,7 +250,7 @@ public final class WarmUpCluster {
 
         void check(Fitness fitness) {
             Event.Checked finding = new Event.Checked("s", fitness, fitness == Fitness.FIT ? "" : "a warm-up");
-            happens(new Event.Reported(ImmutableList.of(finding)));
+            submit(new Event.Reported(ImmutableList.of(finding)));
             await(() -> node.orElseThrow().view().fitness(id, "s") == fitness);
         }
 
@@ -277,7 +277,7 @@ public final class WarmUpCluster {
                 throw new AssertionError("cannot open our own packet: " + openResult);
             }
             try {
-                Objects.requireNonNull(players.get(to)).happens(new Event.Received(Wire.decode(payload.bytes())));
+                Objects.requireNonNull(servers.get(to)).submit(new Event.Received(Wire.decode(payload.bytes())));
             } catch (WireException e) {
                 throw new AssertionError("cannot read what this version has written: " + message, e);
             }
@@ -290,13 +290,13 @@ public final class WarmUpCluster {
             } catch (WireException e) {
                 throw new AssertionError("cannot read what this version has written: " + latest, e);
             }
-            happens(new Event.Persisted(number));
+            submit(new Event.Persisted(number));
         }
 
         @Override
         public void run(Run run) {
             Event.Report end = new Event.RunEnded(run.id(), new RunOutcome.Succeeded(Duration.ZERO));
-            happens(new Event.Reported(ImmutableList.of(end)));
+            submit(new Event.Reported(ImmutableList.of(end)));
         }
 
         /** The end of the run is already queued. */

@@ -34,13 +34,13 @@ public final class InternalErrors {
     public void add(Throwable failure) {
         String message = "internal error in thread " + Thread.currentThread().getName() + ": "
                 + TextSanitizer.printable(Ascii.truncate(failure.toString(), MAX_MESSAGE_LENGTH, "..."));
-        if (keep(message)) {
+        if (remember(message)) {
             Events.of(EventCode.INTERNAL_ERROR).publish("{}", message, failure);
         }
     }
 
     /** Returns whether the log has room for the error. */
-    private synchronized boolean keep(String message) {
+    private synchronized boolean remember(String message) {
         Moment now = new Moment(nanoTime.getAsLong());
         problems = List.of(Problem.of(ProblemCode.INTERNAL_ERROR, message));
         shownUntil = now.plus(RETENTION);

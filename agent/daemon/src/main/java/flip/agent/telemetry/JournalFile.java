@@ -39,7 +39,7 @@ final class JournalFile<T> implements AutoCloseable {
     private final Class<T> type;
     private final BoundedAsyncAppender queue;
 
-    /** Lines are smaller than records, and to parse them all would delay the start. */
+    /** The records by id, as JSON. Lines are smaller than records, and to parse them all would delay the start. */
     private final NavigableMap<Long, String> lines = new TreeMap<>();
 
     private int size;

@@ -45,7 +45,7 @@ final class SyslogOutput implements BoundedAsyncAppender.Output {
     private volatile Optional<String> failure = Optional.empty();
 
     /**
-     * Connects with the first message.
+     * Makes an output that connects at its first message.
      *
      * @param retryDelay a write that takes three times as long counts as stalled
      */

@@ -40,7 +40,7 @@ class DefaultAdminServiceTest {
 
         one.live(one.holding(), running -> {
             await().atMost(TIMEOUT).until(() -> service.status().serves("job", "1"));
-            running.node().execute(stall::acquireUninterruptibly);
+            running.loop().execute(stall::acquireUninterruptibly);
             try {
                 StatusReport stalled = await().atMost(TIMEOUT)
                         .until(

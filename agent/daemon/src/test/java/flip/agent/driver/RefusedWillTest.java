@@ -42,9 +42,9 @@ class RefusedWillTest {
     void isReady() {
         appender.start();
         LOG.addAppender(appender);
-        will.node(events::add);
-        will.begins("will");
-        will.ready();
+        will.setListener(events::add);
+        will.onHello("will");
+        will.onReady();
     }
 
     @AfterEach
@@ -88,7 +88,7 @@ class RefusedWillTest {
     void theRefusalOfAnEndedDriverIsNotLogged() {
         will.handOver("10.0.0.2 2200 00");
         will.handOver("10.0.0.2 2200 01");
-        will.ends();
+        will.onExit();
         asked.remove(0).fail("it is gone");
 
         assertThat(logged).isEmpty();

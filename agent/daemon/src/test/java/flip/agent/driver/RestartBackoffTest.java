@@ -11,31 +11,31 @@ class RestartBackoffTest {
 
     @Test
     void thePauseDoublesWhileNoProcessIsReadyUnlessDataWaitForTheirRelease() {
-        assertThat(backoff.pause(false)).isZero();
+        assertThat(backoff.delay(false)).isZero();
         for (long expected : new long[] {100, 200, 400, 800, 1600, 3200, 6400, 12_800, 25_600}) {
             backoff.ended(Duration.ZERO);
-            assertThat(backoff.pause(false)).hasMillis(expected);
-            assertThat(backoff.pause(true)).hasMillis(Math.min(expected, 200));
+            assertThat(backoff.delay(false)).hasMillis(expected);
+            assertThat(backoff.delay(true)).hasMillis(Math.min(expected, 200));
         }
         backoff.ended(Duration.ZERO);
-        assertThat(backoff.pause(false)).hasMillis(25_600);
+        assertThat(backoff.delay(false)).hasMillis(25_600);
     }
 
     @Test
     void aProcessThatWasReadyForLongIsReplacedAtOnce() {
         backoff.ended(Duration.ofMillis(10));
-        assertThat(backoff.pause(false)).hasMillis(100);
+        assertThat(backoff.delay(false)).hasMillis(100);
 
         backoff.ended(Duration.ofSeconds(11));
 
-        assertThat(backoff.pause(false)).isZero();
+        assertThat(backoff.delay(false)).isZero();
     }
 
     @Test
     void aProcessThatWasKilledForAnUrgentReleaseIsReplacedAtOnce() {
         backoff.ended(Duration.ofMillis(10));
-        backoff.none();
+        backoff.reset();
 
-        assertThat(backoff.pause(true)).isZero();
+        assertThat(backoff.delay(true)).isZero();
     }
 }

@@ -51,7 +51,7 @@ class HeldUpAliveTest {
                 running -> {
                     try {
                         await().atMost(SingleNodeFixture.BOUND_SECONDS, SECONDS).until(() -> !held.isEmpty());
-                        running.node().execute(this::standStill);
+                        running.loop().execute(this::standStill);
                         assertThat(standing.await(SingleNodeFixture.BOUND_SECONDS, SECONDS))
                                 .isTrue();
                         sleptNanos.set(Duration.ofHours(1).toNanos());

@@ -145,7 +145,7 @@ class InboxTest {
     /** Tells the events while the event loop is busy. Returns their steps, without the times. */
     private List<String> stepsOf(List<Event> events) throws Exception {
         one.live(one.settings(1), running -> {
-            NodeLoop loop = running.node();
+            NodeLoop loop = running.loop();
             loop.execute(() -> {
                 events.forEach(loop::submit);
                 loop.submit(new Event.Leave());

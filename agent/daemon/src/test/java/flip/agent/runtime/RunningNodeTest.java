@@ -36,7 +36,7 @@ class RunningNodeTest {
 
     @Test
     void anErrorBesideTheNodeEndsTheProcess() throws Exception {
-        Consumer<RunningNode> wrong = running -> running.node().execute(() -> {
+        Consumer<RunningNode> wrong = running -> running.loop().execute(() -> {
             throw new StackOverflowError();
         });
 

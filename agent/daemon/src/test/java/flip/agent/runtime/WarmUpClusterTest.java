@@ -10,12 +10,12 @@ import org.junit.jupiter.api.Timeout;
 class WarmUpClusterTest {
     @Test
     void eachTakeoverIsCompleted() {
-        assertThat(WarmUpCluster.play(3, Duration.ofMinutes(1), 0)).isEqualTo(3);
+        assertThat(WarmUpCluster.simulate(3, Duration.ofMinutes(1), 0)).isEqualTo(3);
     }
 
     @Test
     void theWarmUpEndsWithinATakeoverWhenItsTimeIsOver() {
-        int moves = WarmUpCluster.play(1_000_000, Duration.ofMillis(500), 0);
+        int moves = WarmUpCluster.simulate(1_000_000, Duration.ofMillis(500), 0);
 
         assertThat(moves).isLessThan(1_000_000);
     }

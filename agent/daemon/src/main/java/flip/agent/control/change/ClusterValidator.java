@@ -44,7 +44,7 @@ public final class ClusterValidator {
     /** Longest wait for the answers. A silent server must not block the change that would remove it. */
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-    /** Time that comes on top if the servers try new health checks. */
+    /** Additional time if the servers try new health checks. */
     private static final Duration CHECKS_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(500);
@@ -68,7 +68,7 @@ public final class ClusterValidator {
     /**
      * A new health check that has failed its trial.
      *
-     * @param reason that of the first server
+     * @param reason why it fails on the first of the servers
      * @param everywhere whether it has failed on each server that has tried it
      */
     public record FailedCheck(NewCheck check, List<ServerId> servers, String reason, boolean everywhere) {}
@@ -164,7 +164,7 @@ public final class ClusterValidator {
     private Result ask(Set<ServerId> servers, ClusterSpec before, ClusterSpec next) {
         List<NewCheck> checks = NewCheck.between(before, next);
         Set<ServerId> silent = new TreeSet<>(servers);
-        Map<ServerId, List<Message.FailedCheck>> tried = new TreeMap<>();
+        Map<ServerId, List<Message.FailedCheck>> failuresByServer = new TreeMap<>();
         BlockingQueue<Answer> answers = new LinkedBlockingQueue<>();
         Duration timeout = TIMEOUT.plus(checks.isEmpty() ? Duration.ZERO : CHECKS_TIMEOUT)
                 .plus(HostValidator.hasNewWitness(before, next) ? WitnessTrial.TIMEOUT : Duration.ZERO);
@@ -175,7 +175,7 @@ public final class ClusterValidator {
             if (refusal.isPresent()) {
                 return Result.refused(TextSanitizer.printable(refusal.get()));
             }
-            tried.put(host.self(), tryHere(checks, next));
+            failuresByServer.put(host.self(), tryHere(checks, next));
             while (!silent.isEmpty() && System.nanoTime() - deadline < 0) {
                 Answer answer = answers.poll(RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS);
                 if (answer == null) {
@@ -185,7 +185,7 @@ public final class ClusterValidator {
                         return Result.refused(
                                 TextSanitizer.printable(answer.result().refusal()));
                     }
-                    tried.put(answer.server(), answer.result().failedChecks());
+                    failuresByServer.put(answer.server(), answer.result().failedChecks());
                 }
             }
         } catch (InterruptedException e) {
@@ -200,7 +200,9 @@ public final class ClusterValidator {
         return new Result(
                 Optional.empty(),
                 List.copyOf(silent),
-                checks.stream().flatMap(it -> failure(it, tried).stream()).toList());
+                checks.stream()
+                        .flatMap(it -> failure(it, failuresByServer).stream())
+                        .toList());
     }
 
     private ImmutableList<Message.FailedCheck> tryHere(List<NewCheck> checks, ClusterSpec next) {
@@ -210,9 +212,10 @@ public final class ClusterValidator {
         return own.isEmpty() ? ImmutableList.of() : ImmutableList.copyOf(cluster.tryChecks(next, own));
     }
 
-    private static Optional<FailedCheck> failure(NewCheck check, Map<ServerId, List<Message.FailedCheck>> tried) {
+    private static Optional<FailedCheck> failure(
+            NewCheck check, Map<ServerId, List<Message.FailedCheck>> failuresByServer) {
         Map<ServerId, List<Message.FailedCheck>> carriers =
-                Maps.filterKeys(tried, check.spec().servers()::contains);
+                Maps.filterKeys(failuresByServer, check.spec().servers()::contains);
         Map<ServerId, String> reasons = new TreeMap<>();
         carriers.forEach((server, failed) -> failed.stream()
                 .filter(it -> it.system().equals(check.spec().name()) && it.index() == check.index())

@@ -27,8 +27,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Plans each change of the configuration: that of {@code flip apply}, of a short cut such as {@code flip data add}, of
- * a reload, and of a start. {@link ConfigPolicy} decides, and {@link ClusterValidator} asks the hosts. Thread-safe.
+ * Plans each change of the configuration: that of {@code flip apply}, of a command such as {@code flip data add}, of a
+ * reload, and of a start. {@link ConfigPolicy} decides, and {@link ClusterValidator} asks the hosts. Thread-safe.
  */
 public final class ConfigPlanner {
 
@@ -108,7 +108,9 @@ public final class ConfigPlanner {
         }
     }
 
-    /** A server's own {@code config} can turn a kernel lease off. Only that server's reading shows it. */
+    /**
+     * Finds the risks as each server reads the text, because a server's own {@code config} can turn a kernel lease off.
+     */
     private static Set<Risk> risks(ClusterSpec inForce, ClusterSpec next) {
         Set<Risk> risks = new LinkedHashSet<>(Risk.between(inForce, next));
         Set<ServerId> readers = new TreeSet<>();

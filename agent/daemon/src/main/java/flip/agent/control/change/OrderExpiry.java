@@ -40,7 +40,7 @@ public final class OrderExpiry {
         this.proposals = proposals;
     }
 
-    /** Ends the orders whose time is over. Returns the pause until the next look for that. */
+    /** Ends the orders whose time is over. Returns the delay until the next check; empty if none is needed. */
     public Optional<Duration> endOrders(Agreed agreed) {
         Optional<OrderTimers.Due> due = orderTimers.check(
                 self,
@@ -49,12 +49,12 @@ public final class OrderExpiry {
                 System.currentTimeMillis(),
                 System.nanoTime());
         due.map(OrderTimers.Due::expired).filter(it -> !it.isEmpty()).ifPresent(it -> proposeRemoval(agreed, it));
-        Optional<Duration> pause = due.map(OrderTimers.Due::nextCheck);
+        Optional<Duration> delay = due.map(OrderTimers.Due::nextCheck);
         if (agreed.clusterSpec().revision().rebootOf(self).isEmpty()) {
-            return pause;
+            return delay;
         }
         endReboot(agreed);
-        return Optional.of(Comparators.min(pause.orElse(REBOOT_POLL_PERIOD), REBOOT_POLL_PERIOD));
+        return Optional.of(Comparators.min(delay.orElse(REBOOT_POLL_PERIOD), REBOOT_POLL_PERIOD));
     }
 
     private void endReboot(Agreed agreed) {
@@ -69,23 +69,23 @@ public final class OrderExpiry {
         }
     }
 
-    private void proposeRemoval(Agreed agreed, List<Order> over) {
-        String summary = (over.stream().allMatch(it -> OrderTimers.isAbandoned(it, agreed.view()))
+    private void proposeRemoval(Agreed agreed, List<Order> expired) {
+        String summary = (expired.stream().allMatch(it -> OrderTimers.isAbandoned(it, agreed.view()))
                         ? "a command has lost its agent, which ends: "
                         : "the time is over for: ")
-                + ConfigDifferences.sentence(over.stream()
+                + ConfigDifferences.sentence(expired.stream()
                         .map(it -> it.sentence(agreed.clusterSpec().systems().values()))
                         .toList());
-        proposeRemoval(agreed, over, summary);
+        proposeRemoval(agreed, expired, summary);
     }
 
-    private void proposeRemoval(Agreed agreed, List<Order> over, String summary) {
+    private void proposeRemoval(Agreed agreed, List<Order> expired, String summary) {
         try {
             proposals.requireAgreeable(agreed.clusterSpec());
             proposals.propose(
                     agreed,
                     new DocumentDraft(agreed.clusterSpec(), agreed.view())
-                            .removeIf(over::contains)
+                            .removeIf(expired::contains)
                             .build("the agent of " + self, summary));
         } catch (CommandException e) {
             log.debug("an order is ended later: {}", e.getMessage());

@@ -24,7 +24,7 @@ public final class ProposalSubmitter {
     private static final Duration BUSY_TIMEOUT = Duration.ofSeconds(2);
 
     private final ClusterAccess cluster;
-    private final Lock turn = new ReentrantLock();
+    private final Lock proposalLock = new ReentrantLock();
 
     public ProposalSubmitter(ClusterAccess cluster) {
         this.cluster = cluster;
@@ -35,7 +35,7 @@ public final class ProposalSubmitter {
         return cluster.agreed().orElseThrow(ProposalSubmitter::notJoined);
     }
 
-    /** The same, without a wait for the node. */
+    /** The agreement in the latest snapshot. Does not wait for the node. */
     public Agreed lastAgreed() {
         return cluster.lastAgreed().orElseThrow(ProposalSubmitter::notJoined);
     }
@@ -45,7 +45,7 @@ public final class ProposalSubmitter {
                 CommandException.REFUSED, "this server has not joined a cluster yet: `flip status` says why");
     }
 
-    /** The same, after a short wait for a document that is on its way. */
+    /** The agreement in force, after a short wait for a document that is on its way. */
     public Agreed awaitAgreed() {
         return await(it -> true).orElseGet(this::agreed);
     }
@@ -59,7 +59,7 @@ public final class ProposalSubmitter {
 
     /** Returns when a quorum has the document. Throws {@link CommandException} otherwise. */
     public void propose(Agreed from, ClusterSpec next) {
-        if (!Uninterruptibles.tryLockUninterruptibly(turn, BUSY_TIMEOUT)) {
+        if (!Uninterruptibles.tryLockUninterruptibly(proposalLock, BUSY_TIMEOUT)) {
             throw new CommandException(CommandException.REFUSED, "another change is under way on this server");
         }
         ProposalEnded ended;
@@ -74,7 +74,7 @@ public final class ProposalSubmitter {
                             TimeUnit.MILLISECONDS)
                     .join();
         } finally {
-            turn.unlock();
+            proposalLock.unlock();
         }
         switch (ended.outcome()) {
             case CONFIRMED -> await(it -> it.revision() > from.revision());

@@ -255,7 +255,7 @@ final class ChangeFactory {
                 .undoneByFormerConfiguration();
     }
 
-    /** An operator may leave out the prefix length. */
+    /** Finds the id for a name, in which an operator may have left out the prefix length. */
     private static String idOf(SystemSpec spec, String name) {
         return spec.groups().stream()
                 .flatMap(group -> group.data().stream())
@@ -298,9 +298,10 @@ final class ChangeFactory {
     }
 
     /**
-     * Plans a short cut. It has no {@code --force}, so a risk that it does not ask for is a warning.
+     * Plans a command that edits the configuration, such as {@code flip data add}. Such a command has no
+     * {@code --force}, so a risk is only a warning.
      *
-     * @param requested what it is told to remove
+     * @param requested risks that are the purpose of the command, and need no warning
      */
     private ConfigPlan configure(ConfigEdit edit, Set<Risk.Kind> requested) {
         if (edit.isManagedByFile()) {
@@ -374,7 +375,7 @@ final class ChangeFactory {
         String state = agreed.view().isUp(new ServerId(id))
                 ? " is back in service"
                 : " is no longer drained, but it is not up";
-        // Such a drain may be a colleague's, and have another reason.
+        // A drain of one system or address stays, because a colleague may have ordered it for another reason.
         String rest = agreed.clusterSpec().revision().orders().stream()
                 .filter(it -> it.kind() == Kind.BAN && it.server().equals(id))
                 .findFirst()
@@ -553,7 +554,7 @@ final class ChangeFactory {
         return Selection.of(agreed.clusterSpec(), system, datum);
     }
 
-    /** Blames a field for a value that is refused. */
+    /** Computes a value, and reports an {@link IllegalArgumentException} as a mistake in that field. */
     private static <T> T inField(String field, Supplier<T> value) {
         try {
             return value.get();

@@ -115,7 +115,7 @@ public final class CommandExecutor {
         return configReloader;
     }
 
-    /** Maker of the changes that no command asks for. */
+    /** Reconciler for the changes that no command asks for. */
     public ConfigReconciler configReconciler() {
         return configReconciler;
     }
@@ -158,7 +158,7 @@ public final class CommandExecutor {
             try {
                 return new Execution(request, author(caller, request.remark()), progress).run();
             } catch (RefusedChangeException | AgentUnavailableException e) {
-                // Once a proposal has passed, neither comes this far.
+                // Both are thrown only before a proposal, so nothing has changed.
                 throw new CommandException(CommandException.REFUSED, String.valueOf(e.getMessage()));
             } catch (BadRequestException | CommandException e) {
                 throw e;

@@ -48,7 +48,9 @@ final class HandoverMonitor {
         return baseTimeout.plus(handover.timeout());
     }
 
-    /** Refuses to take data from a server on which only their former settings work. No other server has those. */
+    /**
+     * Refuses to take data from a server on which only their former settings work. No other server has those settings.
+     */
     void requireCurrentSettings(List<Move> moves) {
         Set<ServerId> outdated = cluster.outdated();
         for (Move move : moves) {
@@ -70,7 +72,7 @@ final class HandoverMonitor {
      *
      * @param isPlanned whether the plan has the moves already. After a failback it has them only when the servers have
      *     ended their waits
-     * @param progress is told what the wait is for
+     * @param progress gets a sentence on what is awaited
      * @return why the data have not arrived; empty if they have
      */
     Optional<String> awaitData(Handover handover, boolean isPlanned, Consumer<String> progress) {
@@ -96,15 +98,19 @@ final class HandoverMonitor {
     private final class Arrival implements Supplier<Optional<End>> {
         private final Handover handover;
         private final boolean isPlanned;
-        private final boolean isLate;
+
+        /**
+         * Whether the wait fails without a lease. At first it does not, because a lease may be missing for a moment.
+         */
+        private final boolean needsLease;
 
         /** The plan of a view is computed only once. */
         private OptionalLong checkedEpoch = OptionalLong.empty();
 
-        Arrival(Handover handover, boolean isPlanned, boolean isLate) {
+        Arrival(Handover handover, boolean isPlanned, boolean needsLease) {
             this.handover = handover;
             this.isPlanned = isPlanned;
-            this.isLate = isLate;
+            this.needsLease = needsLease;
         }
 
         @Override
@@ -112,10 +118,10 @@ final class HandoverMonitor {
             if (cluster.hasArrived(handover.moves())) {
                 return Optional.of(End.SUCCESS);
             }
-            return cluster.lastAgreed().flatMap(this::whyNever).map(End::failed);
+            return cluster.lastAgreed().flatMap(this::permanentFailure).map(End::failed);
         }
 
-        private Optional<String> whyNever(Agreed now) {
+        private Optional<String> permanentFailure(Agreed now) {
             if (isPlanned && !checkedEpoch.equals(OptionalLong.of(now.view().epoch()))) {
                 checkedEpoch = OptionalLong.of(now.view().epoch());
                 Optional<String> failure = failure(handover, now);
@@ -123,7 +129,7 @@ final class HandoverMonitor {
                     return failure;
                 }
             }
-            return isLate && !now.isLeased() ? Optional.of("this server has lost its quorum") : Optional.empty();
+            return needsLease && !now.isLeased() ? Optional.of("this server has lost its quorum") : Optional.empty();
         }
     }
 
@@ -144,7 +150,7 @@ final class HandoverMonitor {
      * Waits until no server that is up acts on an earlier view.
      *
      * @param releaseTimeout extra time for releases that no new owner has waited for
-     * @return who still does; empty if nobody
+     * @return a sentence that names the servers that still do; empty if there are none
      */
     Optional<String> awaitServers(long epoch, Duration releaseTimeout, Consumer<String> progress) {
         Duration timeout = baseTimeout.plus(releaseTimeout);
@@ -211,8 +217,8 @@ final class HandoverMonitor {
     }
 
     /**
-     * Waits until the data that have lost their leader belong to the next one. Returns those that do not. The lock of a
-     * removed server is free only after its ttl.
+     * Waits until the data that have lost their leader belong to the next one. Returns a sentence about the first
+     * system that has no owner. The lock of a removed server is free only after its ttl.
      */
     Optional<String> awaitLeaders(Handover handover, ElectionReport elections, Consumer<String> progress) {
         Set<ServerId> servers = handover.document().configuration().roster().ids();

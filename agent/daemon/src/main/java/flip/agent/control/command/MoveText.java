@@ -119,7 +119,7 @@ final class MoveText {
         return data;
     }
 
-    /** Lists so many names, and counts the others. */
+    /** Lists the first {@code max} names, and counts the others. */
     static String firstOf(List<String> names, int max) {
         int omitted = names.size() - max;
         return omitted > 0
@@ -127,7 +127,7 @@ final class MoveText {
                 : String.join(", ", names);
     }
 
-    /** What is no address counts as a job. */
+    /** Returns "addresses", "jobs" or both. A datum that is no address counts as a job. */
     private static String plural(List<Move> moves) {
         return moves.stream()
                 .map(it -> IpAddress.ofDatum(it.datum().datum()).isPresent() ? "addresses" : "jobs")

@@ -118,7 +118,7 @@ final class StepRunner {
             return false;
         }
         Duration lifetime = monitor.timeout(rest).multipliedBy(groups.size()).plus(STEP_GRACE);
-        Handover step = give(Kind.DRAIN_STEP, server, groups.get(0), lifetime, command.reason());
+        Handover step = placeOrder(Kind.DRAIN_STEP, server, groups.get(0), lifetime, command.reason());
         await(step, "draining " + server + ", " + groups.size() + " to go");
         return true;
     }
@@ -173,7 +173,7 @@ final class StepRunner {
         Duration lifetime = monitor.timeout(new Handover(document, agreed.view(), moves));
         try {
             await(
-                    give(
+                    placeOrder(
                             Kind.DRILL,
                             moves.get(0).to().get(0).value(),
                             moves.get(0).group(document),
@@ -214,7 +214,7 @@ final class StepRunner {
         }
     }
 
-    private Handover give(Kind kind, String server, DataGroupName group, Duration lifetime, String reason) {
+    private Handover placeOrder(Kind kind, String server, DataGroupName group, Duration lifetime, String reason) {
         long now = System.currentTimeMillis();
         Order order = new Order(
                 kind,
@@ -250,8 +250,8 @@ final class StepRunner {
     }
 
     private Consumer<String> reporter(String title) {
-        CommandResponse soFar = answer(title, "", false);
-        return wait -> progress.accept(soFar.incomplete(title + ": " + wait));
+        CommandResponse partial = answer(title, "", false);
+        return wait -> progress.accept(partial.incomplete(title + ": " + wait));
     }
 
     /** Runs a step on the latest agreement. The first step is based on what the operator has seen, and has one try. */

@@ -40,14 +40,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes that no command asks for: proposes a newer file, ends orders whose time is over, and follows the keys of the
- * document. It has a thread only while there is something to do.
+ * Makes the changes that no command asks for: proposes a newer file, ends orders whose time is over, and follows the
+ * keys of the document. It has a thread only while there is something to do.
  */
 public final class ConfigReconciler implements AutoCloseable {
-    /** Pause while something cannot be done yet. */
+    /** Delay before the next try, while something cannot be done yet. */
     private static final Duration RETRY_DELAY = Duration.ofMillis(250);
 
-    /** Pause after an internal error. */
+    /** Delay after an internal error. */
     private static final Duration ERROR_DELAY = Duration.ofSeconds(5);
 
     private static final Logger log = LoggerFactory.getLogger("flip.orders");
@@ -69,12 +69,12 @@ public final class ConfigReconciler implements AutoCloseable {
      *
      * @param before the agreement from which the change starts
      * @param handover has the next document, or that of {@code before} if nothing changes
-     * @param whyIgnored says so if the file differs, and has no higher version
+     * @param whyIgnored a sentence if the file differs, but has no higher version
      */
     public record FileChange(Agreed before, PlannedChange change, Handover handover, Optional<String> whyIgnored) {}
 
     /**
-     * This server before it gave way to a second winner.
+     * This server before it gave way to another one that also had the casting vote.
      *
      * @param nextIdentity with which it joins again
      */
@@ -89,12 +89,12 @@ public final class ConfigReconciler implements AutoCloseable {
     private final ScheduledThreadPoolExecutor executor = Threads.scheduler("flip-config");
 
     private final OrderExpiry orderExpiry;
-    private final AtomicBoolean isWoken = new AtomicBoolean();
+    private final AtomicBoolean isScheduled = new AtomicBoolean();
     private final AtomicBoolean isViewRequested = new AtomicBoolean();
-    private final AtomicReference<View> permitsCheckedIn = new AtomicReference<>();
-    private final AtomicReference<PendingFile> waiting = new AtomicReference<>();
+    private final AtomicReference<View> viewWithCheckedPermits = new AtomicReference<>();
+    private final AtomicReference<PendingFile> pendingFile = new AtomicReference<>();
     private final AtomicReference<FormerWinner> formerWinner = new AtomicReference<>();
-    private volatile ClusterSpec latest;
+    private volatile ClusterSpec latestFile;
     private Future<?> next = CompletableFuture.completedFuture(null);
 
     public ConfigReconciler(
@@ -111,22 +111,22 @@ public final class ConfigReconciler implements AutoCloseable {
         this.proposals = proposals;
         this.keys = keys;
         orderExpiry = new OrderExpiry(host.self(), cluster, proposals);
-        latest = host.settings().clusterSpec();
+        latestFile = host.settings().clusterSpec();
         executor.setRemoveOnCancelPolicy(true);
         executor.setKeepAliveTime(1, TimeUnit.MINUTES);
         executor.allowCoreThreadTimeOut(true);
     }
 
-    /** Looks soon, because another document may be in force. This never waits. */
+    /** Schedules a reconciliation, as is needed after each new document. Does not block. */
     public void scheduleReconcile() {
-        if (isWoken.compareAndSet(false, true)) {
+        if (isScheduled.compareAndSet(false, true)) {
             executor.execute(this::reconcile);
         }
     }
 
-    /** Takes the file that an operator had read again, and tells later what became of it. */
+    /** Queues a file that was reloaded. The result is completed when the file is in force, ignored or refused. */
     CompletableFuture<FileChange> reload(ClusterSpec file) {
-        latest = file;
+        latestFile = file;
         return enqueue(file, Trigger.RELOAD);
     }
 
@@ -141,7 +141,7 @@ public final class ConfigReconciler implements AutoCloseable {
 
     private CompletableFuture<FileChange> enqueue(ClusterSpec file, Trigger trigger) {
         PendingFile pending = new PendingFile(file, trigger, new CompletableFuture<>());
-        PendingFile replaced = waiting.getAndSet(pending);
+        PendingFile replaced = pendingFile.getAndSet(pending);
         if (replaced != null) {
             replaced.result()
                     .completeExceptionally(
@@ -153,14 +153,14 @@ public final class ConfigReconciler implements AutoCloseable {
         return pending.result();
     }
 
-    /** Takes the latest file again, for a node that may be in another cluster. This never waits. */
+    /** Queues the latest file again, because the new node may be in another cluster. Does not block. */
     public void nodeStarted() {
-        Future<?> unused = enqueue(latest, Trigger.START);
+        Future<?> unused = enqueue(latestFile, Trigger.START);
     }
 
     /**
-     * Notes that this server has given way to a second winner (W8). Once it has joined again, it writes a change that
-     * was lost into the document. So each server warns of it, also after a restart.
+     * Notes that this server has given way to another one that also had the casting vote (W8). Once it has joined
+     * again, it writes a change that was lost into the document. So each server warns of it, also after a restart.
      *
      * @param document the last one in force here
      */
@@ -168,43 +168,43 @@ public final class ConfigReconciler implements AutoCloseable {
         formerWinner.set(new FormerWinner(document, nextIdentity));
     }
 
-    /** Tries once to begin a new epoch, by proposing an unchanged document. This never waits. */
+    /** Tries once to begin a new epoch, by proposing an unchanged document. Does not block. */
     public void requestView() {
         isViewRequested.set(true);
         scheduleReconcile();
     }
 
-    /** Tries once to note in the document of that view that no permit is above its max_ttl. This never waits. */
+    /** Tries once to note in the document of that view that no permit is above its max_ttl. Does not block. */
     public void forgetFormerPermits(View checked) {
-        permitsCheckedIn.set(checked);
+        viewWithCheckedPermits.set(checked);
         scheduleReconcile();
     }
 
     private void reconcile() {
-        isWoken.set(false);
+        isScheduled.set(false);
         next.cancel(false);
-        Optional<Duration> pause = Optional.of(RETRY_DELAY);
+        Optional<Duration> delay = Optional.of(RETRY_DELAY);
         try {
             Optional<Agreed> agreed = cluster.agreed();
             if (agreed.isEmpty()) {
                 postpone();
             }
-            pause = agreed.flatMap(this::reconcile);
+            delay = agreed.flatMap(this::reconcile);
         } catch (AgentUnavailableException e) {
             log.debug("the node is asked again: {}", e.getMessage());
         } catch (RuntimeException | Error e) {
             Threads.report(e);
-            pause = Optional.of(ERROR_DELAY);
+            delay = Optional.of(ERROR_DELAY);
         }
-        pause.ifPresent(it -> next = executor.schedule(() -> reconcile(), it.toMillis(), TimeUnit.MILLISECONDS));
+        delay.ifPresent(it -> next = executor.schedule(() -> reconcile(), it.toMillis(), TimeUnit.MILLISECONDS));
     }
 
     /** Answers a reload while this server is in no cluster. The file then waits, as at a start. */
     private void postpone() {
-        PendingFile pending = waiting.get();
+        PendingFile pending = pendingFile.get();
         if (pending == null
                 || pending.mayWait()
-                || !waiting.compareAndSet(
+                || !pendingFile.compareAndSet(
                         pending, new PendingFile(pending.file(), Trigger.START, new CompletableFuture<>()))) {
             return;
         }
@@ -225,18 +225,18 @@ public final class ConfigReconciler implements AutoCloseable {
                 .publish("{} has no change of the cluster's configuration", path);
     }
 
-    /** Does what is due. Returns the pause until the next look; empty if nothing is left. */
+    /** Does what is due. Returns the delay until the next reconciliation; empty if nothing is left to do. */
     private Optional<Duration> reconcile(Agreed agreed) {
-        PendingFile pending = waiting.get();
-        if (pending != null && take(pending, agreed)) {
-            waiting.compareAndSet(pending, null);
+        PendingFile pending = pendingFile.get();
+        if (pending != null && proposeFile(pending, agreed)) {
+            pendingFile.compareAndSet(pending, null);
         }
-        // The own file comes first, because it may bring the change back.
+        // This server's file comes first, because it may bring the lost change back.
         FormerWinner former = formerWinner.get();
         if (former != null && pending == null && recordLostChange(former, agreed)) {
             formerWinner.compareAndSet(former, null);
         }
-        boolean hasKeys = keys.follow(agreed);
+        boolean hasKeys = keys.reconcile(agreed);
         Optional<Duration> untilOrdersEnd = orderExpiry.endOrders(agreed);
         String author = "the agent of " + host.self();
         if (isViewRequested.getAndSet(false)) {
@@ -245,14 +245,14 @@ public final class ConfigReconciler implements AutoCloseable {
                     DocumentDraft.unchanged(
                             agreed.clusterSpec(), author, "nothing changes, but elections get new tokens"));
         }
-        Optional.ofNullable(permitsCheckedIn.getAndSet(null))
+        Optional.ofNullable(viewWithCheckedPermits.getAndSet(null))
                 .flatMap(checked -> DocumentDraft.withoutFormerPermits(agreed.clusterSpec(), checked, author))
                 .ifPresent(it -> proposeForElections(agreed, it));
-        boolean isDone = hasKeys && waiting.get() == null && formerWinner.get() == null;
+        boolean isDone = hasKeys && pendingFile.get() == null && formerWinner.get() == null;
         return isDone ? untilOrdersEnd : Optional.of(RETRY_DELAY);
     }
 
-    /** Returns false if that has to be tried again. */
+    /** Records in the document a change that was lost, if there is one. Returns false if a retry is needed. */
     private boolean recordLostChange(FormerWinner former, Agreed agreed) {
         if (!agreed.isLeased() || !agreed.view().isVoter(host.self(), former.nextIdentity())) {
             return false;
@@ -276,7 +276,7 @@ public final class ConfigReconciler implements AutoCloseable {
     }
 
     /** Proposes a file, or refuses it. Returns false if that has to be tried again. */
-    private boolean take(PendingFile pending, Agreed agreed) {
+    private boolean proposeFile(PendingFile pending, Agreed agreed) {
         ClusterSpec file = pending.file();
         boolean isNewer = ConfigPolicy.isNewer(file, agreed.clusterSpec());
         // Without a lease, this server may not have heard yet that the file has come into force.
@@ -287,7 +287,7 @@ public final class ConfigReconciler implements AutoCloseable {
         }
         cluster.fileRead(file);
         if (pending.mayWait() && !isNewer) {
-            return true; // The status tells if it differs.
+            return true; // The status reports a file that differs.
         }
         try {
             FileChange change = plan(file, agreed, pending.trigger());
@@ -309,7 +309,7 @@ public final class ConfigReconciler implements AutoCloseable {
         } catch (CommandException e) {
             if (e.code().equals(CommandException.OVERTAKEN)
                     || (pending.mayWait() && e.code().equals(CommandException.UNKNOWN))) {
-                return false; // Mostly by the same file, from another server.
+                return false; // Mostly, another server has proposed the same file.
             }
             refuse(pending, e.code(), path + " is not in force: " + e.getMessage() + ". Reload it again later");
         }

@@ -51,7 +51,7 @@ public final class ConfigReloader implements Runnable {
     private final ConfigReconciler configReconciler;
 
     /** Unsafe settings that the agent runs with, and changed ones that wait for a restart. */
-    private volatile List<Problem> ofSettings;
+    private volatile List<Problem> settingsProblems;
 
     public ConfigReloader(
             LocalConfigFile file,
@@ -65,7 +65,7 @@ public final class ConfigReloader implements Runnable {
         this.keys = keys;
         this.cluster = cluster;
         this.configReconciler = configReconciler;
-        ofSettings = unsafe(settings);
+        settingsProblems = unsafe(settings);
     }
 
     private static List<Problem> unsafe(Settings read) {
@@ -77,7 +77,7 @@ public final class ConfigReloader implements Runnable {
     /** Problems of the file, the keys and the programs, for the status. A changed file is read first. */
     public List<Problem> problems() {
         List<Problem> problems = new ArrayList<>(file.problems(lastAgreed()));
-        problems.addAll(ofSettings);
+        problems.addAll(settingsProblems);
         keys.problem().ifPresent(problems::add);
         keys.warning().ifPresent(problems::add);
         programs.leftOver().forEach(it -> problems.add(Problem.of(ProblemCode.PROGRAM_UNLISTED, it)));
@@ -101,7 +101,7 @@ public final class ConfigReloader implements Runnable {
     /**
      * Reads the file, and waits until it is agreed.
      *
-     * @param dryRun whether only to tell what would happen
+     * @param dryRun whether to report what would happen, and change nothing
      * @throws CommandException when the file is refused, or the outcome is not known
      */
     public Result reloadAndWait(boolean dryRun) {
@@ -114,7 +114,7 @@ public final class ConfigReloader implements Runnable {
                         takenIn(read),
                         RestartKeys.changed(settings, read));
             }
-            throw hasErrors(readResult);
+            throw refusal(readResult);
         }
         try {
             return Objects.requireNonNull(Uninterruptibles.getUninterruptibly(reload(), TIMEOUT));
@@ -130,7 +130,7 @@ public final class ConfigReloader implements Runnable {
         }
     }
 
-    private CommandException hasErrors(ReadResult readResult) {
+    private CommandException refusal(ReadResult readResult) {
         return new CommandException(CommandException.REFUSED, file.errors(readResult));
     }
 
@@ -144,11 +144,11 @@ public final class ConfigReloader implements Runnable {
             }
         }
         if (readResult instanceof ReadResult.Accepted accepted) {
-            return take(accepted.settings());
+            return apply(accepted.settings());
         }
 
         Events.of(EventCode.CONFIG_REFUSED).publish("{} has errors, and is refused: nothing changes", file.path());
-        return CompletableFuture.failedFuture(hasErrors(readResult));
+        return CompletableFuture.failedFuture(refusal(readResult));
     }
 
     private List<String> takenIn(Settings read) {
@@ -162,7 +162,7 @@ public final class ConfigReloader implements Runnable {
         return changed;
     }
 
-    private CompletableFuture<Result> take(Settings read) {
+    private CompletableFuture<Result> apply(Settings read) {
         List<String> takenIn = takenIn(read);
         try {
             programs.reload(read);
@@ -185,7 +185,7 @@ public final class ConfigReloader implements Runnable {
             problems.add(Problem.of(
                     ProblemCode.RESTART_NEEDED, "the old `scripts_dir` is in force until this agent is restarted"));
         }
-        ofSettings = List.copyOf(problems);
+        settingsProblems = List.copyOf(problems);
         return configReconciler.reload(read.clusterSpec()).thenApply(it -> new Result(it, takenIn, restart));
     }
 }

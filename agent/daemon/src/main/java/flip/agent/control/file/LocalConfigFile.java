@@ -37,7 +37,7 @@ public final class LocalConfigFile {
     /** Pause between two readings of a file with errors. The cause may be elsewhere, as in its key_file. */
     private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
 
-    /** What tells one content of a file from the next without reading it. */
+    /** Attributes that change with the content, so that an unchanged file is not read again. */
     private record Stamp(
             FileTime modified, long size, @Nullable Object inode) {}
 
@@ -94,7 +94,7 @@ public final class LocalConfigFile {
 
     /** Reads the file. */
     synchronized ReadResult read() {
-        stamp = stamp(); // First, so that a change during the reading is noticed later.
+        stamp = stamp(); // Before the read, so that a change meanwhile is noticed later.
         readNanos = System.nanoTime();
         comparedWith = Optional.empty();
         ReadResult result = ConfigurationFile.read(path, new LocalIdSource.Named(self.value()), false);
@@ -163,7 +163,7 @@ public final class LocalConfigFile {
             return Optional.of(new Stamp(file.lastModifiedTime(), file.size(), file.fileKey()))
                     .filter(it -> file.isRegularFile());
         } catch (IOException missing) {
-            return Optional.empty(); // The reading says why.
+            return Optional.empty(); // The read that follows reports the reason.
         }
     }
 }

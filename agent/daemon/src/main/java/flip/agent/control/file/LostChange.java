@@ -8,9 +8,9 @@ import flip.systems.catalog.Revision;
 import java.util.Optional;
 
 /**
- * Finds what a server has lost by giving way to a second winner (W8).
+ * Finds what a server has lost when both servers of a pair had the casting vote, and it gave way (W8).
  *
- * <p>A document has no history, so only its numbers tell. If the other winner has made more changes, a loss may not
+ * <p>A document has no history, so only its numbers tell. If the other server has made more changes, a loss may not
  * show.
  */
 final class LostChange {

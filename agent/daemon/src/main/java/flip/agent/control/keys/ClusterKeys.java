@@ -64,7 +64,7 @@ public final class ClusterKeys implements KeyService {
     private final boolean isTrial;
 
     /** Secrets that were made here, and are not in force yet. */
-    private final List<String> fresh = new CopyOnWriteArrayList<>();
+    private final List<String> pendingSecrets = new CopyOnWriteArrayList<>();
 
     /** Secrets in force here, the sealing one first. */
     private volatile List<String> secrets;
@@ -156,7 +156,7 @@ public final class ClusterKeys implements KeyService {
         return weakKey().map(found -> file() + " has a key that can be guessed: delete that file");
     }
 
-    /** The reader of the file finds the weak keys in it. A stored one may have left the file. */
+    /** Finds a weak key in data_dir. The reader of the configuration checks only the keys in that file. */
     private Optional<Problem> weakKey() {
         return secrets.stream()
                 .filter(it -> isStored && !isTrial)
@@ -188,7 +188,7 @@ public final class ClusterKeys implements KeyService {
         return !isStored && !secrets.equals(keys.values());
     }
 
-    /** Says so if a server with this file alone would use other keys than the cluster. */
+    /** Warns if a server with only this file would use other keys than the cluster. */
     public Optional<Problem> warning() {
         boolean fits = secrets.containsAll(configured) && configured.contains(secrets.get(0));
         return Optional.of(
@@ -219,7 +219,7 @@ public final class ClusterKeys implements KeyService {
     }
 
     /** Brings the keys of this server in line with the document. Returns whether they are. */
-    public synchronized boolean follow(Agreed agreed) {
+    public synchronized boolean reconcile(Agreed agreed) {
         List<String> wanted = agreed.clusterSpec().revision().keyIds();
         boolean hasThem = wanted.equals(ids(secrets));
         if (wanted.isEmpty() || (hasThem && isStored && Files.exists(file.path()))) {
@@ -230,14 +230,14 @@ public final class ClusterKeys implements KeyService {
             return false; // The document may be old, and the keys a newer copy.
         }
         if (hasThem) {
-            // They are from the configuration file, or somebody has emptied data_dir. An older
+            // The keys are from the configuration file, or somebody has emptied data_dir. An older
             // configuration file must not bring a removed key back.
             syncFailure = Optional.empty();
             store(secrets);
             return syncFailure.isEmpty();
         }
         Map<String, String> known = new TreeMap<>();
-        fresh.forEach(secret -> known.put(KeyRing.id(secret), secret));
+        pendingSecrets.forEach(secret -> known.put(KeyRing.id(secret), secret));
         exchange.ask(agreed.clusterSpec().configuration().roster().ids(), answers -> {
             answers.values().forEach(theirs -> theirs.forEach(secret -> known.putIfAbsent(KeyRing.id(secret), secret)));
             return known.keySet().containsAll(wanted);
@@ -263,10 +263,10 @@ public final class ClusterKeys implements KeyService {
             file.write(ApiJson.write(found) + "\n");
         } catch (DataDirException e) {
             syncFailure = Optional.of("the keys of the cluster are not stored: " + e.getMessage());
-            return; // Only what survives a restart may count as there.
+            return; // A key that a restart would lose must not count as present.
         }
         isStored = true;
-        fresh.removeAll(found);
+        pendingSecrets.removeAll(found);
         use(found);
     }
 
@@ -302,9 +302,9 @@ public final class ClusterKeys implements KeyService {
                     "a cluster has at most " + SharedSecrets.MAX_KEYS + " keys: remove one first");
         }
         if (!dryRun) {
-            fresh.add(secret); // An earlier one stays: its proposal may still win.
-            if (fresh.size() > SharedSecrets.MAX_KEYS) {
-                fresh.remove(0);
+            pendingSecrets.add(secret); // An earlier one stays: its proposal may still be agreed.
+            if (pendingSecrets.size() > SharedSecrets.MAX_KEYS) {
+                pendingSecrets.remove(0);
             }
         }
         draft.keys(
@@ -317,12 +317,12 @@ public final class ClusterKeys implements KeyService {
     public PlannedChange use(UseKey request, Agreed agreed, DocumentDraft draft) {
         List<String> others = new ArrayList<>(inForce(agreed));
         String former = others.get(0);
-        String id = take(request.key(), others);
+        String id = removeId(request.key(), others);
         if (!id.equals(former)) {
-            require(request, agreed, theirs -> theirs.contains(id), "lacks key " + id);
+            requireNoneCutOff(request, agreed, theirs -> theirs.contains(id), "lacks key " + id);
             if (!agreed.clusterSpec().revision().keyIds().isEmpty()) {
                 // A server could otherwise switch to the former key late, after its removal.
-                require(
+                requireNoneCutOff(
                         request,
                         agreed,
                         theirs -> theirs.get(0).equals(former),
@@ -337,7 +337,7 @@ public final class ClusterKeys implements KeyService {
 
     public PlannedChange remove(RemoveKey request, Agreed agreed, DocumentDraft draft) {
         List<String> others = new ArrayList<>(inForce(agreed));
-        String id = take(request.key(), others);
+        String id = removeId(request.key(), others);
         if (id.equals(inForce(agreed).get(0))) {
             throw new RefusedChangeException(
                     "key " + id + " is in use: first switch to another one with `flip key use`");
@@ -345,7 +345,7 @@ public final class ClusterKeys implements KeyService {
         // No server can use a key that this one lacks. Such a key was lost with the one that made
         // it.
         if (ids(secrets).contains(id)) {
-            require(request, agreed, theirs -> !theirs.get(0).equals(id), "still encrypts with key " + id);
+            requireNoneCutOff(request, agreed, theirs -> !theirs.get(0).equals(id), "still encrypts with key " + id);
         }
         draft.keys(ImmutableList.copyOf(others));
         String summary = "key " + id + " is removed";
@@ -357,7 +357,7 @@ public final class ClusterKeys implements KeyService {
         return change.withHint("Next, on each server: `flip config --save`");
     }
 
-    private static String take(String id, List<String> ids) {
+    private static String removeId(String id, List<String> ids) {
         if (!ids.removeIf(id::equals)) { // A hostile document may name it twice.
             // What was written may be a secret, so it is not repeated.
             throw new BadRequestException(KEY, "there is no key with that id; the ids are " + ids);
@@ -366,14 +366,14 @@ public final class ClusterKeys implements KeyService {
     }
 
     /** Refuses a step that would cut a server off, unless the operator leaves that out. */
-    private void require(KeyChange request, Agreed agreed, Predicate<List<String>> test, String otherwise) {
-        Set<ServerId> servers = concerned(request, agreed);
+    private void requireNoneCutOff(KeyChange request, Agreed agreed, Predicate<List<String>> test, String otherwise) {
+        Set<ServerId> servers = affectedServers(request, agreed);
         int voters = Sets.intersection(agreed.view().voters(), servers).size();
-        // With a witness, a voter whose peer is not up decides alone already.
-        boolean decidesAlone = agreed.view().hasWitness()
+        // With a witness, a voter whose peer is not up has the casting vote already.
+        boolean hasCastingVote = agreed.view().hasWitness()
                 && voters == 1
                 && Sets.difference(agreed.view().voters(), servers).stream().noneMatch(agreed.view()::isUp);
-        if (voters < agreed.view().quorum() && !decidesAlone) {
+        if (voters < agreed.view().quorum() && !hasCastingVote) {
             throw new RefusedChangeException("no quorum would be left: %d of %d voters, %d needed"
                     .formatted(
                             voters, agreed.view().countVoters(), agreed.view().quorum()));
@@ -386,7 +386,7 @@ public final class ClusterKeys implements KeyService {
         }
     }
 
-    private Set<ServerId> concerned(KeyChange request, Agreed agreed) {
+    private Set<ServerId> affectedServers(KeyChange request, Agreed agreed) {
         Set<ServerId> all = agreed.clusterSpec().configuration().roster().ids();
         Set<ServerId> servers = new TreeSet<>(all);
         for (String id : request.without()) {
@@ -401,7 +401,9 @@ public final class ClusterKeys implements KeyService {
     /** Waits until all servers have the keys of the document. Returns those that do not. */
     public List<String> awaitSpread(KeyChange request, Agreed agreed) {
         return lagging(
-                concerned(request, agreed), agreed.clusterSpec().revision().keyIds()::equals, "has other keys yet");
+                affectedServers(request, agreed),
+                agreed.clusterSpec().revision().keyIds()::equals,
+                "has other keys yet");
     }
 
     public KeyReport report(Agreed agreed) {

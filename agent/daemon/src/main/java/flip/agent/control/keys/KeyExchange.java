@@ -40,7 +40,7 @@ public final class KeyExchange {
     private final Duration timeout;
     private final Supplier<List<String>> secrets;
 
-    /** Answers to each open question, by its nonce. So a recorded answer counts for nothing. */
+    /** Answers to each open question, by its nonce. So a replayed answer to an earlier question is ignored. */
     private final Map<Long, BlockingQueue<Answer>> questions = new ConcurrentHashMap<>();
 
     /** Nonces of the questions that this server has answered, the oldest first. */

@@ -19,7 +19,7 @@ final class ElectionStalls {
 
     static List<Problem> find(ElectionReport elections, Timing timing) {
         if (elections.lacksQuorum()) {
-            return List.of(); // That is the cause, and a problem of its own.
+            return List.of(); // The lost quorum is the cause, and has a problem of its own.
         }
         long limitMs = timing.longestBinding().plus(GRACE).toMillis();
         Stream<Problem> silent = elections.awaitedMs().entrySet().stream()

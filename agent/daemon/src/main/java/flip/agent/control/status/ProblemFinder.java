@@ -83,7 +83,7 @@ final class ProblemFinder {
     private final List<Problem> problems = new ArrayList<>();
     private final Map<ProblemCode, Integer> dataByCode = new TreeMap<>();
 
-    /** By system, because the search takes too long for each of thousands of data. */
+    /** Cache by system, because the search takes too long for each of thousands of data. */
     private final Map<String, Optional<Vacancy>> vacancies = new TreeMap<>();
 
     private ProblemFinder(NodeStatus status, AgentPart agent, Map<String, Resource> resources, ServiceFaults faults) {
@@ -196,7 +196,7 @@ final class ProblemFinder {
         }
     }
 
-    /** Anybody can forge such a packet, so it explains only a server that is not reached. */
+    /** Anybody can forge a packet with another key, so such packets count only for a server that is not reached. */
     private boolean hasOtherKey(ServerId id) {
         ServerStatus server = status.servers().get(id);
         return agent.probes().withOtherKey().contains(id) && server != null && !server.reached();
@@ -244,7 +244,7 @@ final class ProblemFinder {
             if (!id.equals(self) && server.reached() && !server.leased() && hasHadTime(server, server.since())) {
                 add(ProblemCode.NO_LEASE, id, "has no lease");
             }
-            server.flags().forEach(told -> addTold(id, told));
+            server.flags().forEach(told -> addReported(id, told));
         }
     }
 
@@ -258,13 +258,16 @@ final class ProblemFinder {
         return server.incarnation() == 0 ? "is down: it has never joined" : "is down: its agent was stopped";
     }
 
-    /** Only an answer from after the timeout tells that a server is late. */
+    /** Returns whether a server has answered after its time to act was over. An older answer proves no delay. */
     private static boolean hasHadTime(ServerStatus server, Duration elapsed) {
         return elapsed.minus(server.silent()).compareTo(SETTLE_TIMEOUT) > 0;
     }
 
-    /** Adds a problem that a server tells all others. Of some of its own, this server knows more. */
-    private void addTold(ServerId id, Header.Flag told) {
+    /**
+     * Adds a problem that a server reports to all others. For some of its own, this server adds a more exact one
+     * elsewhere.
+     */
+    private void addReported(ServerId id, Header.Flag told) {
         boolean own = id.equals(self);
         switch (told) {
             case DATA_MISSING -> {} // Each datum gets a problem of its own.
@@ -470,7 +473,7 @@ final class ProblemFinder {
                 .findFirst();
     }
 
-    /** Only the owner knows which step it lacks. */
+    /** Describes what the owner lacks. Only on the owner itself is the step known. */
     private String missingStep(DatumName name, GroupStatus group, ServerId owner) {
         DatumStatus here = Objects.requireNonNull(group.data().get(name.datum()));
         if (owner.equals(self) && here.steps().values().asList().indexOf(HoldingState.ALIVE) == 0) {
@@ -583,7 +586,9 @@ final class ProblemFinder {
         return health.has(HealthCondition.Flag.NO_ROUTE) ? NO_ROUTE_REMEDY : code.remedy();
     }
 
-    /** The view has only the worst check of a system, and only with a quorum. */
+    /**
+     * Adds a failing check of this server that the view lacks. The view has only the worst one, and only with a quorum.
+     */
     private void addOwnCheck(String system, HealthCondition check) {
         if (!check.reason()
                 .equals(status.view().conditionsOf(self).healthOf(system).reason())) {
@@ -636,7 +641,10 @@ final class ProblemFinder {
         agent.problems().forEach(this::addHere);
     }
 
-    /** Without a quorum, nobody could let an empty data_dir in, and one more vote would be lost. */
+    /**
+     * Advises to empty the data_dir only with a quorum. Without one, the server could not join again, and its vote
+     * would be lost.
+     */
     private void addStale(StaleState stale) {
         Problem problem =
                 Problem.of(ProblemCode.DATA_DIR_STALE, stale.sentence()).with("server", stale.server());

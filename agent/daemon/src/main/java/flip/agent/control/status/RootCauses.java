@@ -119,10 +119,11 @@ final class RootCauses {
         return groups.values().stream().flatMap(List::stream).toList();
     }
 
-    /** The tables below have no circle. */
+    /** Returns the index of the first cause. The recursion ends, because the tables below have no cycle. */
     private int rootOf(int index) {
         Problem problem = problems.get(index);
-        if (problem.fields().containsKey("omitted") && index > 0) { // It stays with the last one that is named.
+        if (problem.fields().containsKey("omitted")
+                && index > 0) { // A count of omitted problems stays with the last one that is named.
             int root = rootOf(index - 1);
             return root == index - 1 ? index : root;
         }

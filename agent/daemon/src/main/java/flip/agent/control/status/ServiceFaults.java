@@ -30,7 +30,7 @@ final class ServiceFaults {
                         .allMatch(it -> it.isOutOfService() && it.fitness() != Fitness.RISING);
     }
 
-    /** Finds the silence of an address. One of a former owner is over. */
+    /** Finds the report that an address answers no pings. A report about a former owner is ignored. */
     Optional<Silence> silence(DatumName name, GroupStatus group) {
         return Optional.ofNullable(silences.get(name))
                 .filter(it -> group.holders().contains(it.owner()));

@@ -56,7 +56,7 @@ public final class StatusReader {
             last = new Cached(snapshot.nanos(), System.nanoTime(), agentProblems, report);
             cached = last;
         }
-        return last.report().aged(age, snapshot.maxAge(), node.node().remainingLease());
+        return last.report().aged(age, snapshot.maxAge(), node.loop().remainingLease());
     }
 
     private StatusReport build(
@@ -87,7 +87,7 @@ public final class StatusReader {
                         counts(node),
                         drivers,
                         SafetyLayers.of(spec, status.self(), drivers, status.outdatedSystems()),
-                        node.node().disk().problem(),
+                        node.loop().disk().problem(),
                         problems,
                         snapshot.probes(),
                         spec.configuration().roster().servers(),
@@ -98,9 +98,9 @@ public final class StatusReader {
                         elections));
     }
 
-    private static Map<String, Long> counts(RunningNode present) {
+    private static Map<String, Long> counts(RunningNode node) {
         Map<String, Long> all = new TreeMap<>();
-        present.endpoint().counters().forEach((event, count) -> all.put(event.label(), count));
+        node.endpoint().counters().forEach((event, count) -> all.put(event.label(), count));
         return all;
     }
 

@@ -72,7 +72,7 @@ final class WitnessReporter {
                     ProblemCode.WITNESS_SPLIT,
                     "the two servers disagree on who has the casting vote, so the witness is not used"));
         } else if (witness.state() == State.UNREACHED) {
-            // The other server's test cannot end without this one's, so its mark tells nothing more.
+            // The other server's test cannot end without this one's, so its failure is not reported, too.
             problems.add(unreached(status.self(), "cannot use the witness: " + witness.reason()));
         } else {
             failingPeers()
@@ -155,7 +155,10 @@ final class WitnessReporter {
                 : problem;
     }
 
-    /** The last word of a server that is gone says nothing about the witness. */
+    /**
+     * Other servers that have not passed their test. A server that is gone is left out, because its last report is
+     * stale.
+     */
     private List<ServerId> failingPeers() {
         return witness.notReadyOn().stream()
                 .filter(it ->

@@ -178,7 +178,7 @@ final class InstantCluster implements ClusterAccess {
                     new ProposalEnded(next.configuration().configVersion(), ProposalEnded.Outcome.OVERTAKEN, ""));
         }
         document = next;
-        keys.follow(now());
+        keys.reconcile(now());
         return CompletableFuture.completedFuture(
                 new ProposalEnded(next.configuration().configVersion(), ProposalEnded.Outcome.CONFIRMED, ""));
     }

@@ -54,7 +54,7 @@ class UnusualCommandsTest {
 
         cluster.document = first.draft().build("a test", "a key");
 
-        assertThat(cluster.keys.follow(cluster.now())).isTrue();
+        assertThat(cluster.keys.reconcile(cluster.now())).isTrue();
         assertThat(cluster.keys.report(cluster.now()).keys()).hasSize(2);
     }
 
@@ -200,7 +200,7 @@ class UnusualCommandsTest {
         String own = cluster.settings.keys().values().get(0);
         cluster.document = draft().keys(ImmutableList.of(KeyRing.id(own))).build("a test", "a key");
 
-        assertThat(cluster.keys.follow(cluster.now())).isTrue();
+        assertThat(cluster.keys.reconcile(cluster.now())).isTrue();
 
         assertThat(cluster.keys.file()).content().contains(own);
     }

@@ -109,10 +109,10 @@ class ConfigReloaderTest {
 
     private static long version(RunningNode running) {
         return CompletableFuture.supplyAsync(
-                        () -> running.node().view().isFormed()
-                                ? running.node().view().configVersion().version()
+                        () -> running.loop().view().isFormed()
+                                ? running.loop().view().configVersion().version()
                                 : -1,
-                        running.node()::execute)
+                        running.loop()::execute)
                 .join();
     }
 }
