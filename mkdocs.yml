@@ -39,8 +39,8 @@ nav:
           - Jobs and hooks: docs/guides/jobs.md
           - Elections: docs/guides/elections.md
       - Run it:
-          - Arbiters: docs/guides/arbiters.md
           - Two servers and a witness: docs/guides/witness.md
+          - Arbiters: docs/guides/arbiters.md
           - Monitoring: docs/guides/monitoring.md
           - The page: docs/guides/page.md
           - Maintenance: docs/guides/maintenance.md

@@ -7,7 +7,7 @@
 #
 # witness_dir calls it. For witness_ssh, it is the forced command in authorized_keys:
 #
-#   restrict,command="cd claims && ../witness_claim.sh" ssh-ed25519 AAAA...
+#   restrict,command="cd flip-witness && sh witness_claim.sh" ssh-ed25519 AAAA...
 #
 # It needs nothing else of flip. It never changes or removes what is stored.
 set -uf

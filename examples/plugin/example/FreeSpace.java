@@ -5,7 +5,7 @@ import java.io.File;
 import java.util.List;
 import java.util.Optional;
 
-/** Keeps data away from a server whose disk is nearly full, and prints each move. */
+/** Keeps addresses away from a server whose disk is nearly full, and prints each move. */
 public final class FreeSpace implements Plugin.Check, Plugin.Listener {
     private final File folder = new File(System.getProperty("free_space.folder", "/var"));
     private final long leastMegabytes = Long.getLong("free_space.megabytes", 100);

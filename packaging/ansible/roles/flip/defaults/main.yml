@@ -13,7 +13,7 @@ flip_config: flip.json
 # Files on the control node that go into /etc/flip/scripts.
 flip_scripts: []
 
-# How long a server may take until it can take data again.
+# How long a server may take until it is ready again.
 flip_ready_timeout: 2m
 
 # Set the next three for one run only, with -e.

@@ -19,7 +19,7 @@ public enum KnownOutage {
             "The missing one may belong to a cluster that runs, and the others may have lost their disks"),
     WINNER_LOST(
             Kind.PRICE,
-            "One server of a pair goes on alone with the store's vote, and crashes before the two meet again",
+            "One server of a pair has the store's casting vote, and crashes before the two meet again",
             "The other one cannot tell that from a cut, behind which the first one still serves"),
     RELEASE_FAILS(
             Kind.PRICE, "A server that may have the address fails to release it", "The address may still be there"),

@@ -29,6 +29,11 @@ record Guide(String text, Map<String, SystemdHost> hosts) {
             host.write("/etc/default/flip", "FLIP_ARCHIVE=no\nJAVA_HOME=" + System.getProperty("java.home"));
         }
         hosts.forEach((id, host) -> host.run("hostname " + id));
+        return read(name, hosts);
+    }
+
+    /** Reads a guide for hosts that are prepared already. */
+    static Guide read(String name, Map<String, SystemdHost> hosts) throws IOException {
         return new Guide(Files.readString(Repository.root().resolve("docs/guides/" + name + ".md")), hosts);
     }
 

@@ -86,8 +86,8 @@ class GuidesTest {
         }
 
         first.run(
-                "flip init web1=10.0.0.1 web2=10.0.0.2 arbiter=10.0.0.3 --address 10.0.0.50 --interface eth0 -o /run/readme.json");
-        for (SystemdHost host : servers) {
+                "flip init web1=10.0.0.1 web2=10.0.0.2 --witness gateway=10.0.0.254 --address 10.0.0.50 --interface eth0 -o /run/readme.json");
+        for (SystemdHost host : owners) {
             host.write("/etc/flip/flip.json", first.run("cat /run/readme.json"));
             host.run("systemctl enable --now flip");
         }

@@ -17,13 +17,14 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * The guides for installing and upgrading, followed with each package under a real systemd. Only {@code scp} is a
- * stand-in, and Debian's {@code rpm} takes the place of {@code dnf}.
+ * stand-in, and Debian's {@code rpm} takes the place of {@code dnf}. The witness is the gateway, because
+ * {@link WitnessGuideTest} has the stores.
  */
 @Tag("long")
 @NeedsNamespaces
 class PackagesTest {
     private static final String FOLDER = "/run/example";
-    private static final String SCP = "#!/bin/sh\ninstall -D -m 600 -t \"/run/scp/$2\" \"$1\"";
+    private static final String SCP = "#!/bin/sh\nmkdir -p \"/run/scp/$3\" && cp \"$1\" \"$2\" \"/run/scp/$3\"";
     private static final String AGENT = "systemctl show --value -p MainPID flip";
     private static final String HAS_ADDRESS = "ip -o address | grep 10.0.0.50";
 
@@ -45,21 +46,21 @@ class PackagesTest {
     private final SystemdHost web2 = SystemdHost.withoutFlip();
 
     @RegisterExtension
-    private final SystemdHost arbiter = SystemdHost.withoutFlip();
+    private final SystemdHost router = SystemdHost.withoutFlip();
 
-    private final List<SystemdHost> servers = List.of(web1, web2, arbiter);
-    private final Map<String, SystemdHost> byName = Map.of("web1", web1, "web2", web2, "arbiter", arbiter);
+    private final List<SystemdHost> servers = List.of(web1, web2);
+    private final Map<String, SystemdHost> byName = Map.of("web1", web1, "web2", web2);
     private String tracesBefore = "";
 
     @BeforeEach
     void connect() {
         byName.forEach((name, host) -> host.run("hostname " + name));
-        arbiter.run("ip link add br0 up type bridge");
+        router.run("ip link add br0 up type bridge; ip address add 10.0.0.254/24 dev br0");
         for (int port = 1; port <= servers.size(); port++) {
             SystemdHost host = servers.get(port - 1);
             String cable = "ip link add eth0 netns %d type veth peer name port%d netns %d";
-            Command.run(cable.formatted(host.pid(), port, arbiter.pid()).split(" ", -1));
-            arbiter.run("ip link set port%d up master br0".formatted(port));
+            Command.run(cable.formatted(host.pid(), port, router.pid()).split(" ", -1));
+            router.run("ip link set port%d up master br0".formatted(port));
             host.run("ip link set eth0 up; ip address add 10.0.0.%d/24 dev eth0".formatted(port));
             host.write("/etc/systemd/system/flip.service.d/stops.conf", RECORD_STOPS);
         }
@@ -157,7 +158,7 @@ class PackagesTest {
         assertThat(web1.run("flip doctor")).contains("is hardened").doesNotContain("hardened.conf");
         web1.awaitSuccess(HAS_ADDRESS);
 
-        arbiter.run("ip link set port1 nomaster");
+        router.run("ip link set port1 nomaster");
 
         web2.awaitSuccess(HAS_ADDRESS);
         web1.run("! " + HAS_ADDRESS);
@@ -184,13 +185,7 @@ class PackagesTest {
                 .containsExactlyInAnyOrder("inactive", "disabled");
 
         guide.follow("Write the configuration");
-        for (int port = 2; port <= servers.size(); port++) {
-            Command.run(
-                    "cp",
-                    "-r",
-                    rootOf(web1) + "/run/scp/root@10.0.0." + port + ":/etc",
-                    rootOf(servers.get(port - 1)) + "/");
-        }
+        Command.run("cp", "-r", rootOf(web1) + "/run/scp/root@10.0.0.2:/etc", rootOf(web2) + "/");
         guide.follow("Start the cluster");
         web1.awaitSuccess(HAS_ADDRESS);
         assertAllRun(VERSION);
@@ -241,6 +236,7 @@ class PackagesTest {
 
     private Guide guide(String page) throws IOException {
         return new Guide(Files.readString(Repository.root().resolve("docs/" + page)), byName)
+                .replace("--witness ssh", "--witness gateway=10.0.0.254")
                 .replace("1.0.0-rc3", NEXT_VERSION)
                 .replace("1.0.0~rc3", NEXT_VERSION.replace('-', '~'))
                 .replace("x86_64", Command.run("uname", "-m").strip())

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Test;
 /**
  * The way of README.md from nothing to a running cluster, and the loss of one server. The commands run as they stand
  * there, on servers with a root file system each. Only what needs a real host is replaced: {@code ssh} and {@code scp}
- * reach a server without a login, and {@code systemctl} starts what the unit names.
+ * reach a server without a login, and {@code systemctl} starts what the unit names. The account of the witness is a
+ * folder that both servers see. {@link WitnessGuideTest} has a real one.
  */
 @NeedsNamespaces
 class ReadmeTest {
@@ -44,6 +45,7 @@ class ReadmeTest {
             mkdir upper work root &&
             mount -t overlay lab -o lowerdir=/,upperdir=upper,workdir=work root &&
             for each in proc sys dev; do mount --rbind "/$each" "root/$each" || exit; done &&
+            mkdir root/witness && mount --bind ../witness root/witness &&
             exec chroot root sh -c 'echo booted; exec sleep infinity'
             """;
 
@@ -51,13 +53,22 @@ class ReadmeTest {
             #!/bin/sh
             server=${1#root@}
             shift
-            exec nsenter -t "$(cat "${0%/*}/$server")" -m -u -n -r -w -- env FLIP_ARCHIVE=no sh -c "$*"
+            exec nsenter -t "$(cat "${0%/*}/$server")" -m -u -n -r -w -- env PATH="${PATH#*:}" FLIP_ARCHIVE=no sh -c "$*"
             """;
 
     private static final String SCP = """
             #!/bin/sh
+            options=
+            case $1 in -*) options=$1 && shift ;; esac
             to=${2#root@}
-            cp "$1" "/proc/$(cat "${0%/*}/${to%%:*}")/root${to#*:}"
+            cp $options "$1" "/proc/$(cat "${0%/*}/${to%%:*}")/root${to#*:}"
+            """;
+
+    /** The {@code ssh} of a server. Its last argument is the request to the witness. */
+    private static final String SSH_TO_WITNESS = """
+            #!/bin/sh
+            for request; do :; done
+            cd /witness && SSH_ORIGINAL_COMMAND=$request exec sh /usr/share/flip/scripts/lib/witness_claim.sh
             """;
 
     private static final String SYSTEMCTL = """
@@ -76,12 +87,13 @@ class ReadmeTest {
     @BeforeEach
     void bootTheServersOfTheReadme() throws IOException {
         readme = Files.readString(Repository.root().resolve("README.md"));
-        String init = block("Set it up", 0);
+        String init = block("Set it up", 1);
         SERVER.matcher(init).results().forEach(each -> servers.put(each.group(1), each.group(2)));
         address = ADDRESS.matcher(init).results().findFirst().orElseThrow().group(1);
         folder = Repository.newScratch("readme");
         Files.createSymbolicLink(
                 folder.resolve("bin"), Repository.root().resolve("bin").toRealPath());
+        Files.createDirectory(folder.resolve("witness"));
         Files.createDirectory(folder.resolve("instead"));
         program(folder.resolve("instead/ssh"), SSH);
         program(folder.resolve("instead/scp"), SCP);
@@ -106,6 +118,7 @@ class ReadmeTest {
                 .isTrue();
         Files.writeString(folder.resolve("instead").resolve(ip), machine.pid() + "\n");
         program(Path.of("/proc", machine.pid() + "/root", "usr/bin/systemctl"), SYSTEMCTL);
+        program(Path.of("/proc", machine.pid() + "/root", "usr/bin/ssh"), SSH_TO_WITNESS);
     }
 
     @AfterEach
@@ -123,7 +136,13 @@ class ReadmeTest {
                 Files.createDirectory(folder.resolve("target")).resolve("dist"),
                 Packages.deb().getParent());
         run(block("Set it up", 0).replace(MAKE_PACKAGE, ""));
-        String start = block("Set it up", 1);
+        String web1 = "ssh root@" + servers.get("web1") + " ";
+        run(web1 + "install -m 600 /dev/null /etc/flip/witness_ssh.conf");
+        // The stand-in for scp finds the other server from the operator's machine only.
+        String[] initAndCopy = block("Set it up", 1).split("\n", 2);
+        run(web1 + initAndCopy[0]);
+        run(initAndCopy[1].replace(" /etc/flip ", " /proc/$(cat instead/" + servers.get("web1") + ")/root/etc/flip "));
+        String start = block("Set it up", 2);
         assertThat(start).endsWith("\nflip status\n");
         for (String ip : servers.values()) {
             run("ssh root@" + ip + " '" + start.replace("\nflip status\n", "") + "'");
@@ -133,8 +152,8 @@ class ReadmeTest {
         String owner = status.substring(0, status.indexOf(':'));
         awaitAnswer(owner::equals);
 
-        assertThat(withoutKey(Files.readString(folder.resolve("flip.json"))))
-                .isEqualTo(withoutKey(block("Set it up", 2)));
+        assertThat(withoutKey(run(web1 + "cat /etc/flip/flip.json")).strip())
+                .isEqualTo(withoutKey(block("Set it up", 3)).strip());
         await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(withoutTimes(run("ssh root@" + servers.get(owner) + " flip status")))
                         .isEqualTo(withoutTimes(status)));

@@ -14,11 +14,22 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Follows docs/guides/witness.md with real stores behind NAT. The agents run under hardened.conf. */
+/**
+ * Follows docs/guides/witness.md with real stores behind NAT, and then the guides to importing and maintenance. The
+ * agents run under hardened.conf.
+ */
 @NeedsNamespaces
 @Tag("long")
 class WitnessGuideTest {
     private static final String HAS_ADDRESS = "ip address | grep -F 10.0.0.50/";
+    private static final String START_SSHD = "mkdir /run/sshd; /usr/sbin/sshd";
+
+    /** The agent knows a reboot by the id of the boot. */
+    private static final String REBOOT = """
+            systemctl stop flip
+            cat /proc/sys/kernel/random/uuid >/run/boot_id
+            mount --bind /run/boot_id /proc/sys/kernel/random/boot_id
+            systemctl start flip""";
 
     @RegisterExtension
     private final SystemdHost first = new SystemdHost();
@@ -29,6 +40,10 @@ class WitnessGuideTest {
     @RegisterExtension
     private final SystemdHost nas = new SystemdHost();
 
+    /** The new machine for a dead web1. */
+    @RegisterExtension
+    private final SystemdHost spare = new SystemdHost();
+
     /** Also the switch. */
     @RegisterExtension
     private final SystemdHost router = new SystemdHost();
@@ -38,23 +53,71 @@ class WitnessGuideTest {
     @Test
     void aPairFailsOverThroughSshd() throws IOException {
         Guide guide = prepare("ssh");
-        nas.run(
-                "cp /usr/share/flip/scripts/lib/witness_claim.sh /run/example; mkdir /run/sshd; systemd-run /usr/sbin/sshd -D");
-        // The guide moves the key between its two blocks.
-        pair.forEach(host -> host.write("/etc/flip/witness_key", ""));
-        guide.follow("Use an ssh account");
-        for (String file : List.of("witness_key", "witness_known_hosts")) {
-            pair.forEach(host -> host.write("/etc/flip/" + file, nas.run("cat /run/example/" + file)));
-        }
+        useAnSshAccount(guide);
 
         guide.follow("Start the pair");
         assertFailover();
         assertEitherServesAfterAShutdown();
 
-        nas.run("rm ~flip-witness/.ssh/authorized_keys");
+        nas.run("rm ~ann/.ssh/authorized_keys");
         assertThat(first.run("! /usr/share/flip/scripts/witness_ssh.sh flip-1 a"))
                 .startsWith("ssh failed: ")
                 .doesNotContain("192.0.2.10");
+    }
+
+    @Test
+    void aKeepalivedPairMovesOverIsPatchedAndOutlivesAServerThatDiesInAShutdown() throws IOException {
+        Guide witness = prepare("ssh");
+        // The sandbox has a /proc of its own, which would hide the new id of a boot.
+        pair.forEach(host -> host.run("rm /etc/systemd/system/flip.service.d/hardened.conf"));
+        // The hosts have the files of the package already.
+        Guide importing = Guide.read("importing", witness.hosts()).replace("apt-get install", "true");
+        startKeepalived(importing);
+        nas.run("systemd-run -p StandardOutput=file:/run/mail /usr/bin/python3 -u -m aiosmtpd -n -l 192.0.2.10:25");
+        nas.awaitSuccess("ss -ltn | grep -F :25");
+
+        importing.follow("Prepare");
+        useAnSshAccount(witness);
+        importing.follow("Import");
+        importing.follow("Switch over");
+        awaitReady();
+        first.awaitSuccess(HAS_ADDRESS);
+        for (SystemdHost host : pair) {
+            host.run("! pgrep keepalived; systemctl show -p After flip | grep -F haproxy.service");
+        }
+        assertThat(nas.run("grep -c '^To: ops@example.com' /run/mail")).isEqualTo("2");
+
+        maintenance(first).follow("Patch and reboot");
+        awaitReady();
+
+        maintenance(first).follow("Shut the site down");
+        replaceFirstBySpare();
+        second.run("systemctl start flip");
+        maintenance(spare).follow("Start the site again");
+        second.awaitSuccess(HAS_ADDRESS);
+
+        startHaproxy(spare);
+        maintenance(spare).follow("Replace a dead server");
+        assertTheSpareTakesOver();
+    }
+
+    @Test
+    void aServerThatDiesWithTheCastingVoteIsReplacedAfterARecovery() throws IOException {
+        Guide witness = prepare("ssh");
+        useAnSshAccount(witness);
+        witness.follow("Start the pair");
+        awaitReady();
+        second.run("systemctl stop flip");
+        replaceFirstBySpare();
+        second.run("systemctl start flip");
+        second.awaitSuccess("flip status | grep 'no quorum.*casting vote.*web1\\|no quorum.*web1.*casting vote'");
+        second.run("! " + HAS_ADDRESS);
+
+        maintenance(spare).follow("Serve without a dead server");
+        second.awaitSuccess(HAS_ADDRESS);
+
+        maintenance(spare).follow("Replace a dead server");
+        assertTheSpareTakesOver();
     }
 
     @Test
@@ -93,6 +156,7 @@ class WitnessGuideTest {
         Guide guide = prepare("dir");
         pair.forEach(host -> host.run("mkdir -p /mnt/flip/share; mount -t tmpfs -o mode=755 own /mnt/flip/share"));
         guide.follow("Use a shared folder");
+        second.run("mkdir /mnt/flip/share/claims");
 
         guide.follow("Start the pair");
 
@@ -108,6 +172,7 @@ class WitnessGuideTest {
                 """);
         nas.run("mkdir -p /run/dav /var/lib/nginx /var/log/nginx; systemd-run /usr/sbin/nginx -c /run/nginx.conf");
         nas.awaitSuccess("curl -s -m 5 192.0.2.10");
+        first.run("flip init web1=10.0.0.1 web2=10.0.0.2 --witness dir --address 10.0.0.50 --interface eth0");
         first.run("mkdir -p /etc/flip/scripts; sed -i s/witness_dir/webdav/ /etc/flip/flip.json");
         first.write("/etc/flip/scripts/webdav", """
                 #!/bin/sh
@@ -119,7 +184,7 @@ class WitnessGuideTest {
                 .contains("both servers could get the casting vote");
     }
 
-    /** Connects the hosts, and gives both servers the file for this kind of witness. */
+    /** Connects the hosts, and returns the guide for this kind of witness. */
     private Guide prepare(String kind) throws IOException {
         router.run("ip link add br0 up type bridge; ip address add 10.0.0.254/24 dev br0");
         for (int port = 1; port <= pair.size(); port++) {
@@ -133,11 +198,77 @@ class WitnessGuideTest {
                 nft 'add table nat; add chain nat out { type nat hook postrouting priority 100; oif eth3 masquerade; }'
                 """);
         Guide guide = Guide.prepare("witness", Map.of("web1", first, "web2", second, "nas", nas))
-                .replace("--witness s3", "--witness " + kind);
+                .replace("--witness ssh", "--witness " + kind);
         pair.forEach(SystemdHost::harden);
-        guide.follow("Write the file");
-        second.write("/etc/flip/flip.json", first.run("cat /etc/flip/flip.json"));
+        allowLogins();
         return guide;
+    }
+
+    /** Lets root log in on each server, and as ann on the NAS, with one key. Nobody is asked about a host's key. */
+    private void allowLogins() {
+        String key = nas.run("ssh-keygen -q -t ed25519 -N '' -f /run/login; cat /run/login");
+        String publicKey = nas.run("cat /run/login.pub");
+        for (SystemdHost host : List.of(first, second, spare)) {
+            host.run("mkdir -p /root/.ssh; mount -t tmpfs -o mode=700 own /root/.ssh");
+            host.write("/root/.ssh/id_ed25519", key);
+            host.write("/root/.ssh/authorized_keys", publicKey);
+            host.write("/root/.ssh/config", "StrictHostKeyChecking accept-new");
+            host.run(START_SSHD);
+        }
+        // Her file does not end with a line feed, so a careless append would spoil the new key.
+        nas.run("useradd -m -p '*' ann; su ann -c 'mkdir ~/.ssh; printf %%s \"%s\" >~/.ssh/authorized_keys'"
+                .formatted(publicKey));
+        nas.run(START_SSHD);
+    }
+
+    private void useAnSshAccount(Guide guide) {
+        guide.follow("Use an ssh account");
+        assertThat(first.run("ssh -q ann@192.0.2.10 whoami")).isEqualTo("ann");
+    }
+
+    /** Runs keepalived with the file that the guide shows, until web1 is the master. */
+    private void startKeepalived(Guide importing) {
+        String file = importing.text().substring(importing.text().indexOf("global_defs {"));
+        file = file.substring(0, file.indexOf("```"));
+        for (SystemdHost host : pair) {
+            startHaproxy(host);
+            host.run("mkdir -p /etc/keepalived; cp /lib/systemd/system/keepalived.service /etc/systemd/system");
+            host.write("/etc/keepalived/keepalived.conf", host.equals(first) ? file : file.replace("150", "100"));
+            host.run("ln -sfn /run /var/run; systemctl daemon-reload; systemctl enable --now keepalived");
+        }
+        first.awaitSuccess(HAS_ADDRESS);
+        second.awaitSuccess("! " + HAS_ADDRESS);
+    }
+
+    /** The check of the guide looks only for a process of this name. */
+    private static void startHaproxy(SystemdHost host) {
+        host.run("cp /bin/sleep /usr/local/bin/haproxy; systemd-run /usr/local/bin/haproxy infinity");
+    }
+
+    /** A host cannot boot again, so only its agent stops and starts. */
+    private Guide maintenance(SystemdHost web1) throws IOException {
+        return Guide.read("maintenance", Map.of("web1", web1, "web2", second))
+                .replace("systemctl reboot", REBOOT)
+                .replace("systemctl poweroff", "systemctl stop flip")
+                .replace("--lost web1", "--lost web1 --yes");
+    }
+
+    /** Cuts web1 off for good, and connects an empty machine with its name and address. */
+    private void replaceFirstBySpare() throws IOException {
+        router.run("ip link delete eth1");
+        Guide.prepare("maintenance", Map.of("web1", spare));
+        spare.harden();
+        plugIn(spare, 1, "10.0.0.1");
+        spare.run("ip route add default via 10.0.0.254");
+        router.run("ip link set eth1 master br0");
+    }
+
+    private void assertTheSpareTakesOver() {
+        awaitReady(List.of(spare, second));
+        router.run("ip link set eth2 nomaster");
+        spare.awaitSuccess("flip status | grep 'web2 is down'");
+        spare.awaitSuccess(HAS_ADDRESS);
+        second.run("! " + HAS_ADDRESS);
     }
 
     private void plugIn(SystemdHost host, int port, String ip) {
@@ -188,6 +319,10 @@ class WitnessGuideTest {
     }
 
     private void awaitReady() {
-        pair.forEach(host -> host.awaitSuccess("flip status | grep 'healthy.*tolerates 1 more failure'"));
+        awaitReady(pair);
+    }
+
+    private static void awaitReady(List<SystemdHost> servers) {
+        servers.forEach(host -> host.awaitSuccess("flip status | grep 'healthy.*tolerates 1 more failure'"));
     }
 }

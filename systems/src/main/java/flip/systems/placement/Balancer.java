@@ -27,8 +27,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Assigns each group a home and its stand-ins, for a new document (docs/guides/changes.md, "What moves when"). A later
- * document keeps every home that it can. Only the author of a document runs this.
+ * Assigns each group a home and its stand-ins, for a new document (docs/reference/configuration.md, "What moves when").
+ * A later document keeps every home that it can. Only the author of a document runs this.
  */
 final class Balancer {
     /** A home and two stand-ins. So the groups of two lost servers are spread by load. */

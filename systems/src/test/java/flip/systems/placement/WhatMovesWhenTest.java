@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The table "What moves when" of docs/guides/changes.md, each row for a thousand random clusters. */
+/** The table "What moves when" of docs/reference/configuration.md, each row for a thousand random clusters. */
 @Tag("slow")
 class WhatMovesWhenTest {
     private static final int SEEDS = 1_000;

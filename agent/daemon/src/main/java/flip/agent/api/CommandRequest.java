@@ -27,7 +27,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Body of {@code POST /v1/orders} (docs/guides/changes.md, "The API").
+ * Body of {@code POST /v1/orders} (docs/reference/api.md, "Commands").
  *
  * @param remark the field {@code author}: a name that nobody has checked; may be empty
  * @param revision that the operator has seen. The command is refused if another one is in force
