@@ -209,6 +209,7 @@ class WebPageTest {
         fixture.agents().start(ARBITER, ARBITER, ofArbiter);
 
         browser.awaitText(VERDICT, "Critical", "No quorum");
+        browser.awaitText(card("flip1"), "Holds", "not known", "Checks");
         assertThat(browser.run("return document.querySelectorAll('.timeline .bar').length")
                         .getAsInt())
                 .isZero();

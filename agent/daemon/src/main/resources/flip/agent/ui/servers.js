@@ -138,7 +138,9 @@ function Holdings({ server }) {
     // Under freeze, a server that is cut off keeps its data.
     const mayKeep = Object.values(status.systems).some((system) => system.no_quorum_policy === "freeze");
     const isUnknown = server.state === "up" ? server.suspected : server.state === "down" && mayKeep;
-    return muted(isUnknown ? "not known" : "nothing");
+    // Without a quorum, this server does not learn that another one has come back.
+    const mayBeBack = !server.isSelf && !server.reached && status.quorum.have < status.quorum.need;
+    return muted(isUnknown || mayBeBack ? "not known" : "nothing");
   }
   if (server.data.length <= MAX_CHIPS) {
     const tint = cluster.tints.get(server.id);
