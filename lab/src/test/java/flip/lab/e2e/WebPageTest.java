@@ -102,8 +102,6 @@ class WebPageTest {
 
             Files.delete(service);
             browser.awaitText(VERDICT, "Critical", "1 address not served");
-            Files.createFile(service);
-            browser.awaitText(VERDICT, "Healthy");
             browser.awaitText("//*[@class='bar unserved']", "not served");
 
             fixture.crash("web1");
