@@ -1,5 +1,6 @@
 package flip.membership;
 
+import com.google.common.collect.EvictingQueue;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
@@ -8,16 +9,26 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.TreeMap;
 
 /** All other servers, and when each was reached. The votes of this server depend on that. */
 final class Members {
+    /**
+     * Most times that one silence is extended. A voter that keeps stalling would otherwise never vote a lost server
+     * down. Safety does not depend on this: the vote still waits for the grants.
+     */
+    private static final int MAX_EXTENSIONS = 2;
+
     private final ServerId self;
 
     /** Sorted by id, and hashed: each event looks up every member. */
     private final LinkedHashMap<ServerId, Member> members = new LinkedHashMap<>();
 
     private Moment restartedAt;
+
+    /** When the members last got more time to answer, oldest first. */
+    private final Queue<Moment> extendedAt = EvictingQueue.create(MAX_EXTENSIONS + 1);
 
     Members(ServerId self, Moment now) {
         this.self = self;
@@ -70,13 +81,15 @@ final class Members {
     }
 
     /** Subtracts a pause of this server from the silence of every member. */
-    void paused(Duration length) {
+    void paused(Moment now, Duration length) {
+        extendedAt.add(now);
         restartedAt = restartedAt.plus(length);
         members.values().forEach(member -> member.paused(length));
     }
 
     /** Counts no silence before that moment. That matters for "down" and never for "up". */
-    void restartSilence(Moment from) {
+    void restartSilence(Moment now, Moment from) {
+        extendedAt.add(now);
         restartedAt = Moment.later(restartedAt, from);
     }
 
@@ -86,6 +99,9 @@ final class Members {
     }
 
     Moment silentSince(MemberIdentity identity) {
-        return Moment.later(identity.activeReachedAt(), restartedAt);
+        Moment since = Moment.later(identity.activeReachedAt(), restartedAt);
+        boolean isOverdue =
+                extendedAt.size() > MAX_EXTENSIONS && identity.reachedAt().isBefore(extendedAt.element());
+        return isOverdue ? Moment.earlier(since, identity.reachedAt()) : since;
     }
 }

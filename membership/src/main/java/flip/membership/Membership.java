@@ -345,7 +345,7 @@ public final class Membership {
         local.leaseHolder().lapse();
         self.sequenceNumbers().clockJumped(now, self.stateTracker().durable().sequenceLimit());
         // The machine may have been suspended. The monotonic clock does not show for how long.
-        self.members().restartSilence(now);
+        self.members().restartSilence(now, now);
         castingVote.hostStalled(now);
         effects.note(new Notice.Generic(
                 Notice.Code.CLOCK_JUMPED, "the clock jumped ahead: every lease has to be granted again"));

@@ -28,7 +28,7 @@ final class PauseDetector {
     void detect(Moment now, Moment due, Supplier<Moment> leaseUntil, Effects effects) {
         Duration late = now.since(due);
         if (late.compareTo(self.timing().gossipInterval()) > 0) {
-            self.members().paused(late);
+            self.members().paused(now, late);
             effects.note(new Notice.Generic(
                             Notice.Code.PROCESS_PAUSED,
                             "this process paused for " + late.toMillis() + " ms; no server is suspected for that")
@@ -54,7 +54,7 @@ final class PauseDetector {
         // A quorum by the casting vote does not show that a partition is healing.
         if (reachesQuorum && !before && !self.hasCastingVote(self.knownView(), self.id())) {
             Duration alone = Comparators.min(now.since(aloneSince), self.pingTimeout());
-            self.members().restartSilence(now.plus(alone));
+            self.members().restartSilence(now, now.plus(alone));
         } else if ((!reachesQuorum && before) || !self.knownView().isFormed()) {
             aloneSince = now; // The wait for a first view is no partition.
         }

@@ -46,11 +46,7 @@ public enum KnownOutage {
     ONE_WAY_LINKS(
             Kind.FAULT,
             "A server hears only one voter, and only another one hears it",
-            "It gets no lease, and is not voted down either"),
-    ARBITER_STALLS(
-            Kind.FAULT,
-            "A server is lost while the arbiter stalls again and again, each time for over a second",
-            "Each return of the quorum gives the lost server new time to answer, so nobody takes its addresses");
+            "It gets no lease, and is not voted down either");
 
     /** Whether an outage is there to stay. */
     public enum Kind {

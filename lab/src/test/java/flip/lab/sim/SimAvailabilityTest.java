@@ -292,6 +292,23 @@ public class SimAvailabilityTest {
         assertThat(stage.monitor.summary().excused()).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {600, 1600, 5000})
+    void anArbiterThatKeepsStallingVotesAfterThreeStalls(int stallMillis) {
+        Stage stage = new Stage(WITH_ARBITER);
+        SimHost arbiter = stage.sim.host("c");
+
+        stage.a.crash();
+        for (int left = 4; left > 0; left--) {
+            arbiter.pause(true);
+            stage.sim.run(stallMillis);
+            arbiter.resume();
+            stage.sim.run(100);
+        }
+
+        assertThat(stage.servers()).containsExactly("b");
+    }
+
     /** Scenario with an outage that only this entry of the list excuses. */
     private record StoredCase(KnownOutage excuse, int outageSeconds, Supplier<Stage> scenario) {
         @Override

@@ -40,8 +40,6 @@ final class Situations {
     /** Time from the start of an agent until it votes. */
     private static final Duration AGENT_START_TIME = Duration.ofSeconds(3);
 
-    private static final Duration HEARTBEAT = Duration.ofSeconds(1);
-
     /** Rest of a lease just before its renewal, with the imported timings. */
     private static final Duration SHORTEST_LEASE = Duration.ofMillis(2500);
 
@@ -58,15 +56,7 @@ final class Situations {
 
     /** Returns the times in which an address may have no service. */
     Map<KnownOutage, RangeSet<Duration>> ofOutages() {
-        Stream<Fault> stalls = step.faults(SLOW_THIRD_VOTE)
-                .filter(it -> step.thirdVote() == ARBITER && it.size().compareTo(HEARTBEAT) > 0);
-        return ImmutableMap.of(
-                KnownOutage.NO_QUORUM,
-                noQuorum(),
-                KnownOutage.WINNER_LOST,
-                winnerLost(),
-                KnownOutage.ARBITER_STALLS,
-                during(stalls).intersection(apart()));
+        return ImmutableMap.of(KnownOutage.NO_QUORUM, noQuorum(), KnownOutage.WINNER_LOST, winnerLost());
     }
 
     /** Returns the times in which connections may break, and FAULT may run. */

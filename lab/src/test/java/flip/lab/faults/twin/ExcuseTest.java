@@ -21,7 +21,6 @@ class ExcuseTest {
             STORE   | BLOCKED_HEARTBEATS lb1 0 0 + CRASH lb1 3 0       | none=3-32 won=lb1     | WINNER_LOST
             STORE   | REBOOT lb2 0 4 + CRASH lb1 2 0                   | none=2-32 off.lb2=0-5 | WINNER_LOST
             ARBITER | SILENT_SWITCH lb1 0 3                            | FAULT.lb1=3           | NO_QUORUM
-            ARBITER | SLOW_THIRD_VOTE lb1 0 1.6 + CRASH lb1 2 0        | none=2-31             | ARBITER_STALLS
             """)
     void aFindingInAKnownSituationHasItsName(ThirdVote vote, String faults, String flip, KnownOutage name) {
         assertThat(firstExcuse(Steps.outcome(vote, faults, "", flip))).isEqualTo(new Excuse(List.of(name), true));
@@ -48,7 +47,7 @@ class ExcuseTest {
             ARBITER | PAUSE lb2 0 2                                    | lost=2
             ARBITER | PAUSE lb1 5 2                                    | lost=1 lost=7
             STORE   | CLOCK_STEP lb1 0 -1                              | lost=0.5
-            ARBITER | SLOW_THIRD_VOTE lb1 0 0.8 + CRASH lb1 2 0        | none=2-31
+            ARBITER | SLOW_THIRD_VOTE lb1 0 1.6 + CRASH lb1 2 0        | none=2-31
             """)
     void aFindingBeyondAKnownSituationIsNotExcused(ThirdVote vote, String faults, String flip) {
         assertThat(firstExcuse(Steps.outcome(vote, faults, "", flip)).isComplete())

@@ -35,8 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @NeedsNamespaces
 class TwinStepsTest {
     private static final ImmutableMap<KnownOutage, Step> STORED_CASES = ImmutableMap.of(
-            KnownOutage.WINNER_LOST, Steps.step(WEIGHTED, STORE, "BLOCKED_HEARTBEATS lb1 0 0 + CRASH lb1 4 0"),
-            KnownOutage.ARBITER_STALLS, Steps.step(WEIGHTED, ARBITER, "SLOW_THIRD_VOTE lb1 0 1.6 + CRASH lb1 2 0"));
+            KnownOutage.WINNER_LOST, Steps.step(WEIGHTED, STORE, "BLOCKED_HEARTBEATS lb1 0 0 + CRASH lb1 4 0"));
 
     private static final ImmutableList<String> HARMLESS_FAULTS = ImmutableList.of(
             "PAUSE lb1 0 2",
@@ -89,6 +88,14 @@ class TwinStepsTest {
                 runner.awaitHealth();
             }
         }
+    }
+
+    @Tag("long")
+    @Test
+    void anArbiterThatKeepsStallingStillVotes() throws IOException {
+        Outcome outcome = run(Steps.step(WEIGHTED, ARBITER, "SLOW_THIRD_VOTE lb1 0 1.6 + CRASH lb1 2 0"));
+
+        assertThat(Judge.findings(outcome)).isEmpty();
     }
 
     static Set<KnownOutage> coveredOutages() {
