@@ -104,12 +104,11 @@ final class VotePolicy {
     }
 
     /**
-     * Returns whether this voter of a pair is still in its start sweep. A {@code down} that fails there blocks all data
-     * until the server is voted down. Nobody gets the casting vote while the two hear each other, so the server must
-     * vote against itself.
+     * Returns whether this voter is still in its start sweep. A {@code down} that fails there blocks all data until the
+     * server is voted down. That may need its own vote: in a pair, or while another voter is away.
      */
     private boolean mayVoteItselfDown() {
-        return self.knownView().hasWitness() && local.incarnation().number() == 0;
+        return local.incarnation().number() == 0;
     }
 
     /** Returns whether a higher incarnation of the server was heard. That proves that every lower one holds nothing. */

@@ -3,7 +3,6 @@ package flip.lab.check;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
-import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.status.NodeStatus;
 import java.time.Duration;
@@ -50,11 +49,6 @@ public interface GroundTruth {
 
     /** The document of that version. */
     ClusterSpec document(ConfigVersion version);
-
-    /**
-     * Whether that server holds a group without a datum that was added to it, and whose last {@code alive} has failed.
-     */
-    boolean hasFailedToAdd(ServerId server, DatumName datum);
 
     /** Whether a datum of that system has failed under the present agent of that server. */
     boolean hasFailed(ServerId server, String system);

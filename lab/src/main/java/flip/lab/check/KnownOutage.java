@@ -34,15 +34,7 @@ public enum KnownOutage {
     DISK_HANGS(
             Kind.FAULT,
             "The disk of a server hangs, and its agent still answers",
-            "What must move to or from it waits for 10 s. Beside the gateway, nothing moves at all"),
-    RELEASE_FAILS_AT_START(
-            Kind.FAULT,
-            "An agent starts, and one release fails or hangs, while the quorum needs its vote",
-            "It refuses to vote itself down, so all its other addresses wait, too"),
-    NEW_ADDRESS_FAILS(
-            Kind.FAULT,
-            "An address is added to a group, and its first acquisition fails",
-            "Nobody tries again until an operator acts"),
+            "What must move to or from it waits for 10 s, and in a pair for up to 30 s"),
     ONE_WAY_LINKS(
             Kind.FAULT,
             "A server hears only one voter, and only another one hears it",

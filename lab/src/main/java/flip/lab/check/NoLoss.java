@@ -48,14 +48,6 @@ public final class NoLoss {
         this.chosenViews = chosenViews;
     }
 
-    /**
-     * Returns the owners that must hold the datum. Its group may go on without it: see
-     * {@link KnownOutage#NEW_ADDRESS_FAILS}.
-     */
-    public List<ServerId> withoutSkipping(DatumName datum, List<ServerId> owners) {
-        return owners.stream().filter(it -> !truth.hasFailedToAdd(it, datum)).toList();
-    }
-
     /** First thing that is still wrong, if these servers reach each other both ways; empty when all is well. */
     public Optional<String> missing(Collection<ServerId> connected) {
         Optional<View> highest = chosenViews.highest();
@@ -215,7 +207,7 @@ public final class NoLoss {
                 holders.add(hold.server());
             }
         }
-        if (!holders.equals(new TreeSet<>(withoutSkipping(datumName, intended)))) {
+        if (!holders.equals(new TreeSet<>(intended))) {
             return Optional.of(datumName + " is held by " + holders + ", and meant for " + intended);
         }
         for (ServerId holder : holders) {

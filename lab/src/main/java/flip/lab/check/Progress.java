@@ -43,8 +43,6 @@ public final class Progress {
                 .filter(system -> !system.isFollower() && !system.hasRoleCheck())
                 .flatMap(system -> system.groups().stream().flatMap(group -> movableData(system, group)))
                 .filter(datum ->
-                        truth.servers().stream().noneMatch(it -> !it.equals(former) && truth.hasFailedToAdd(it, datum)))
-                .filter(datum ->
                         truth.holds().of(datum).stream().map(Hold::server).allMatch(former::equals))
                 .findFirst();
     }

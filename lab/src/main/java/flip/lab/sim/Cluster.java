@@ -18,8 +18,6 @@ import flip.membership.protocol.ServerId;
 import flip.systems.NodeExit;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ClusterSpecReader;
-import flip.systems.catalog.DataGroup;
-import flip.systems.catalog.Datum;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.event.Event;
@@ -50,9 +48,6 @@ final class Cluster implements GroundTruth, SimEnvironment {
     private final SimWitness witness;
     private final ImmutableSortedMap<ServerId, SimHost> hosts;
     private final TreeMap<String, SystemSpec> systems = new TreeMap<>();
-
-    /** Data that a new configuration has added to a group. */
-    private final Set<DatumName> added = new TreeSet<>();
 
     private final SimConfigProposer proposer;
     private SimConfig simConfig;
@@ -185,7 +180,6 @@ final class Cluster implements GroundTruth, SimEnvironment {
 
     private void note(SimHost host, SimConfig changed) {
         simulation.trace().log(simulation.nowNanos(), host.id(), () -> "is offered " + changed);
-        changed.systems().forEach(this::noteAddedData);
         simConfig = changed;
         Duration span = changed.timing().longestBinding();
         guard = guard.compareTo(changed.timing().guard()) < 0
@@ -194,20 +188,6 @@ final class Cluster implements GroundTruth, SimEnvironment {
         shortestGrant = shortestGrant.compareTo(span) < 0 ? shortestGrant : span;
         longestBinding = longestBinding.compareTo(span) > 0 ? longestBinding : span;
         changed.systems().forEach(system -> systems.put(system.name(), system));
-    }
-
-    private void noteAddedData(SystemSpec next) {
-        Optional<SystemSpec> former = system(next.name());
-        for (DataGroup group : next.groups()) {
-            for (Datum datum : group.data()) {
-                if (former.stream()
-                        .flatMap(it -> it.groups().stream())
-                        .noneMatch(it -> it.name().equals(group.name())
-                                && it.find(datum.id()).isPresent())) {
-                    added.add(new DatumName(next.name(), datum.id()));
-                }
-            }
-        }
     }
 
     SimConfigProposer proposer() {
@@ -411,25 +391,6 @@ final class Cluster implements GroundTruth, SimEnvironment {
     @Override
     public ClusterSpec document(ConfigVersion version) {
         return reader.find(version);
-    }
-
-    @Override
-    public boolean hasFailedToAdd(ServerId server, DatumName datum) {
-        if (!added.contains(datum) || !host(server).scripts().hasLastAliveFailed(datum)) {
-            return false;
-        }
-        Optional<DataGroup> group = checks.chosenViews()
-                .highest()
-                .map(it -> document(it.configVersion()).systems().get(datum.system()))
-                .flatMap(it -> it.groupOf(datum.datum()));
-        List<DatumName> held = holds.byServer(server).stream()
-                .map(Hold::datum)
-                .filter(it -> it.system().equals(datum.system()))
-                .toList();
-        return !held.contains(datum)
-                && held.stream()
-                        .anyMatch(
-                                it -> group.flatMap(all -> all.find(it.datum())).isPresent());
     }
 
     @Override

@@ -289,12 +289,6 @@ final class GroupObserver {
             if (awaited().stream().map(cluster::host).anyMatch(this::isAwaitedForItsDisk)) {
                 return Optional.of(KnownOutage.DISK_HANGS);
             }
-            if (data.stream()
-                    .anyMatch(datum -> cluster.hosts().stream()
-                            .filter(quorum::isReachable)
-                            .anyMatch(it -> cluster.hasFailedToAdd(it.id(), datum)))) {
-                return Optional.of(KnownOutage.NEW_ADDRESS_FAILS);
-            }
             if (!isServed() && holders.stream().anyMatch(this::isHeldDown)) {
                 return Optional.of(KnownOutage.HOLD_DOWN);
             }

@@ -254,24 +254,12 @@ final class QuorumObserver {
         if (hasOneWayLinks(host)) {
             return Optional.of(KnownOutage.ONE_WAY_LINKS);
         }
-        if (host.mayBeInStartSweep()
-                && !(host.scripts().stuckData().isEmpty()
-                        && host.scripts().slowData().isEmpty())
-                && needsVoteOf(host)) {
-            return Optional.of(KnownOutage.RELEASE_FAILS_AT_START);
-        }
         return Optional.empty();
     }
 
     /** Returns whether a quorum needs the witness, because the voters of a pair do not both work and talk. */
     boolean needsWitness() {
         return view.hasWitness() && (workingVoters.size() < 2 || !isLinked(workingVoters.get(0), workingVoters.get(1)));
-    }
-
-    /** Returns whether every quorum needs that server's vote. */
-    private boolean needsVoteOf(SimHost host) {
-        return !extendsToQuorum(
-                List.of(), workingVoters.stream().filter(it -> !it.equals(host)).toList());
     }
 
     /** Returns whether a server hears a quorum and is heard by it, but only over links that each pass one direction. */

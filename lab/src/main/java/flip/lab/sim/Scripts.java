@@ -79,7 +79,6 @@ final class Scripts {
 
     private ScriptBehavior scriptBehavior;
     private long acquiredAtNanos = Disturbances.NEVER;
-    private final Set<DatumName> lastAliveFailed = new TreeSet<>();
     private int boot;
     private long count;
 
@@ -131,7 +130,6 @@ final class Scripts {
         boolean alive = run.verb() == Verb.ALIVE;
         if (alive) {
             acquiredAtNanos = simulation.nowNanos();
-            lastAliveFailed.remove(step.datum());
         }
         long limit = run.limit().toNanos();
         long takes = Math.round(
@@ -200,7 +198,6 @@ final class Scripts {
         }
         if (work.end == End.FAILURE && work.run.verb() == Verb.ALIVE) {
             noteFailure(work.step().datum());
-            lastAliveFailed.add(work.step().datum());
         }
         RunOutcome runOutcome = switch (work.end) {
             case SUCCESS -> new RunOutcome.Succeeded(took);
@@ -266,7 +263,6 @@ final class Scripts {
         failingSince.clear();
         retryDue.clear();
         failedAt.clear();
-        lastAliveFailed.clear();
     }
 
     /** The faults are over, so everything that hangs is ended. */
@@ -335,10 +331,6 @@ final class Scripts {
     /** Moment at which the last {@code alive} began. */
     long acquiredAtNanos() {
         return acquiredAtNanos;
-    }
-
-    boolean hasLastAliveFailed(DatumName datum) {
-        return lastAliveFailed.contains(datum);
     }
 
     /** Whether a datum of that system has failed under this agent. */

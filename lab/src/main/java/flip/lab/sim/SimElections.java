@@ -258,7 +258,7 @@ final class SimElections implements SimHost.Listener {
                         .map(Hold::server)
                         .distinct()
                         .toList();
-                if (!holders.equals(cluster.checks().noLoss().withoutSkipping(name, wanted))) {
+                if (!holders.equals(wanted)) {
                     return Optional.of(name + " is held by " + holders + ", and should follow to " + wanted);
                 }
             }

@@ -11,6 +11,7 @@ import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
 import flip.mutant.Mutant;
 import flip.systems.catalog.DataGroup;
+import flip.systems.catalog.DatumName;
 import flip.systems.catalog.FailbackPolicy;
 import flip.systems.catalog.HealthCheck;
 import flip.systems.catalog.Supervision;
@@ -292,6 +293,28 @@ public class SimAvailabilityTest {
         assertThat(stage.monitor.summary().excused()).isEmpty();
     }
 
+    @Test
+    void aNewAddressThatFailsIsTriedAgain() {
+        Stage stage = new Stage(WITH_ARBITER).then(90, SimAvailabilityTest::addFailingAddress);
+
+        assertThat(stage.servers()).containsExactly("a", "a");
+        assertThat(stage.monitor.summary().excused()).isEmpty();
+    }
+
+    @Test
+    void aReleaseThatFailsAtTheStartHoldsNoOtherAddressUpWhileAVoterIsAway() {
+        Stage stage = new Stage(SimFixture.simConfig(3, 1, TIMING, "x", "y"))
+                .then(10, it -> it.sim.host("c").crash())
+                .then(30, it -> {
+                    it.a.scripts().breakDown(it.cluster.holds().all().get(0).datumStep(), false);
+                    it.a.kill();
+                    it.a.start();
+                });
+
+        assertThat(stage.cluster.holds().of(new DatumName(SYSTEM, "y"))).hasSize(1);
+        assertThat(stage.monitor.summary().excused()).isSubsetOf(KnownOutage.RELEASE_FAILS, KnownOutage.NO_QUORUM);
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {600, 1600, 5000})
     void anArbiterThatKeepsStallingVotesAfterThreeStalls(int stallMillis) {
@@ -370,27 +393,6 @@ public class SimAvailabilityTest {
                             it.cluster.cut(it.b.id(), it.a.id(), true);
                             it.cluster.cut(it.a.id(), it.sim.host("c").id(), true);
                         })),
-                new StoredCase(
-                        KnownOutage.RELEASE_FAILS_AT_START,
-                        25,
-                        () -> new Stage(SimFixture.simConfig(3, 1, TIMING, "x", "y"))
-                                .then(10, it -> it.sim.host("c").crash())
-                                .then(30, it -> {
-                                    it.a.scripts()
-                                            .breakDown(
-                                                    it.cluster
-                                                            .holds()
-                                                            .all()
-                                                            .get(0)
-                                                            .datumStep(),
-                                                    false);
-                                    it.a.kill();
-                                    it.a.start();
-                                })),
-                new StoredCase(
-                        KnownOutage.NEW_ADDRESS_FAILS,
-                        25,
-                        () -> new Stage(WITH_ARBITER).then(30, SimAvailabilityTest::addFailingAddress)),
                 new StoredCase(KnownOutage.HOLD_DOWN, 50, SimAvailabilityTest::checkFailsWhereTheAddressIs));
     }
 

@@ -329,6 +329,7 @@ public final class Reconciler {
             wakeAt = Moment.earlier(wakeAt, pendingGroups.wakeAt(now));
             wakeAt = Moment.earlier(wakeAt, releaser.wakeAt(now));
             wakeAt = Moment.earlier(wakeAt, fences.wakeAt());
+            wakeAt = Moment.earlier(wakeAt, rollbacks.wakeAt());
             wakeAt = Moment.earlier(wakeAt, settlement.wakeAt());
             wakeAt = Moment.earlier(wakeAt, holdings.wakeAt(now));
             trigger.done(now, snapshot, isDone(), wakeAt, shortLease);
@@ -358,6 +359,7 @@ public final class Reconciler {
         releaser.start(now, snapshot, releasingAll, leaving);
         if (all) {
             fences.update(now, desiredState.plan(), snapshot);
+            rollbacks.retrySkipped(now);
             acquirer.start(now, snapshot, isActive(snapshot));
             actions.add(new Action.Await(pendingGroups.awaited()));
             holdings.all().forEach(holding -> forgetOldFailure(now, holding.name()));

@@ -1,6 +1,7 @@
 package flip.systems.reconciler;
 
 import com.google.common.collect.ImmutableSet;
+import flip.membership.protocol.Moment;
 import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.ResourceAgent;
@@ -23,8 +24,8 @@ import java.util.stream.Stream;
  * same, the former settings are acquired again. The new ones get another try only when they change, or after a
  * failback, because each try is an outage. None of this delays a release that the plan or the lease demands.
  *
- * <p>A datum that is added to a working group is such a change, too. If it fails, the group goes on without it until
- * the next revision.
+ * <p>A datum that is added to a working group is such a change, too. If it fails, the group goes on without it. It is
+ * tried again after {@code failure_timeout}, and with the next revision.
  */
 public final class Rollbacks {
     /**
@@ -43,7 +44,10 @@ public final class Rollbacks {
     /** Data that were added to a group while it worked here, and those of them that have failed. */
     private final Set<DatumName> added = new TreeSet<>();
 
-    private final Set<DatumName> skipped = new TreeSet<>();
+    private final Set<DatumName> failedToAdd = new TreeSet<>();
+
+    /** When each of the failed ones is tried again. It has no entry during that try. */
+    private final Map<DatumName, Moment> skippedUntil = new TreeMap<>();
 
     private Optional<Event.Validated> validation = Optional.empty();
 
@@ -65,9 +69,11 @@ public final class Rollbacks {
     /** Takes the plan that has just come into force. */
     void planned(Plan before, Plan plan) {
         added.removeIf(name -> !desiredState.isAssignedHere(name));
-        skipped.retainAll(added);
+        failedToAdd.retainAll(added);
+        skippedUntil.keySet().retainAll(added);
         if (!before.view().configVersion().equals(plan.view().configVersion())) {
-            skipped.clear();
+            failedToAdd.clear();
+            skippedUntil.clear();
             plan.ours().forEach(placed -> findAdded(before, placed));
         }
         // Entries for data of other servers stay. The new settings may fail there, too, and the datum may come back.
@@ -105,13 +111,29 @@ public final class Rollbacks {
         }
     }
 
-    /** Notes that {@code alive} has failed for a datum. Returns whether its group goes on without it. */
-    boolean trySkip(DatumName name) {
-        return added.contains(name) && skipped.add(name);
+    /** Returns whether a datum was added to a working group, which can go on without it. */
+    boolean isAdded(DatumName name) {
+        return added.contains(name);
+    }
+
+    /** Leaves an added datum out until that moment. Returns whether this is its first failure. */
+    boolean skip(DatumName name, Moment until) {
+        skippedUntil.put(name, until);
+        return failedToAdd.add(name);
     }
 
     boolean isSkipped(DatumName name) {
-        return skipped.contains(name);
+        return skippedUntil.containsKey(name);
+    }
+
+    /** Gives skipped data another try, if their time has come. */
+    void retrySkipped(Moment now) {
+        skippedUntil.values().removeIf(until -> !until.isAfter(now));
+    }
+
+    /** Moment at which {@link #retrySkipped} is due. */
+    Moment wakeAt() {
+        return skippedUntil.values().stream().reduce(Moment.FOREVER, Moment::earlier);
     }
 
     /** Returns whether a datum may be released, to be acquired with the settings in force. */
@@ -155,6 +177,7 @@ public final class Rollbacks {
                             .configuredDatum()
                             .worksLike(datum)) {
                 added.remove(datum.name());
+                failedToAdd.remove(datum.name());
                 updates.remove(datum.name());
             }
         }
@@ -168,7 +191,8 @@ public final class Rollbacks {
     /** Forgets all former settings, because this incarnation ends. */
     void clear() {
         added.clear();
-        skipped.clear();
+        failedToAdd.clear();
+        skippedUntil.clear();
         updates.clear();
     }
 
@@ -182,7 +206,7 @@ public final class Rollbacks {
         return (!updates.isEmpty()
                         && !resourceAgents.isEmpty()
                         && updates.keySet().stream().anyMatch(desiredState::isAssignedHere))
-                || !skipped.isEmpty();
+                || !failedToAdd.isEmpty();
     }
 
     /** Settings that may be acquired again. The persistent state must list them (I3). */

@@ -90,16 +90,8 @@ final class RunResults {
                 }
             }
             case NOT_ACQUIRED -> {
-                if (!holding.isGroupJob() && rollbacks.trySkip(holding.name())) {
-                    releaser.release(now, holding.name(), 0);
-                    publish(new Notice.Generic(
-                                    Notice.Code.DATUM_FAILED,
-                                    placed
-                                            + " goes on without the new "
-                                            + holding.name().datum()
-                                            + ": correct that, or try again with `flip failback`")
-                            .with("system", placed.spec().name())
-                            .with("datum", holding.name().datum()));
+                if (!holding.isGroupJob() && rollbacks.isAdded(holding.name())) {
+                    skip(now, placed, holding.name());
                     return;
                 }
                 if (rollbacks.failed(placed, holding.configuredDatum(), reason)) {
@@ -119,6 +111,20 @@ final class RunResults {
                 releaser.release(now, placed);
             }
             case DOWN_DUE, RELEASED, NOT_RELEASED -> {}
+        }
+    }
+
+    /** Lets a group go on without a datum that was added to it, and has failed. */
+    private void skip(Moment now, PlacedGroup placed, DatumName name) {
+        Duration pause = placed.spec().failureTimeout();
+        releaser.release(now, name, 0);
+        if (rollbacks.skip(name, now.plus(pause))) {
+            publish(new Notice.Generic(
+                            Notice.Code.DATUM_FAILED,
+                            "%s goes on without the new %s, and tries it again every %d s; `flip failback` tries it now"
+                                    .formatted(placed, name.datum(), pause.toSeconds()))
+                    .with("system", placed.spec().name())
+                    .with("datum", name.datum()));
         }
     }
 
