@@ -51,6 +51,7 @@ class MovesIntoFaultsTest {
     private ClusterSpec file = Given.documented();
     private NodeCluster all = new NodeCluster(file, this::read);
     private HealthCheck check = check(Fitness.UNFIT);
+    private boolean isOverloaded;
     private String owner = "a";
     private long millis;
 
@@ -84,7 +85,10 @@ class MovesIntoFaultsTest {
                 if (millis % 1000 == phase) {
                     all.testNode(server)
                             .step(new Event.Probed(
-                                    "ip", check.id(), works.test(server) ? Optional.empty() : Optional.of("refused")));
+                                    "ip",
+                                    check.id(),
+                                    works.test(server) ? Optional.empty() : Optional.of("refused"),
+                                    isOverloaded));
                 }
             });
             all.passes(Duration.ofMillis(STEP_MILLIS));
@@ -255,6 +259,7 @@ class MovesIntoFaultsTest {
 
     /** The check fails wherever the address is, and passes 2 s after it has left. */
     private void overload() {
+        isOverloaded = true;
         works = server -> millis - heldAt.getOrDefault(server, 0L) > 2000;
     }
 
@@ -296,14 +301,15 @@ class MovesIntoFaultsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"crash", "cut", "stop", "carrier", "route", "drain", "move", "failback"})
-    void onlyAFailedCheckWaitsForTheEndOfAHoldDown(String fault) {
+    @ValueSource(strings = {"crash", "cut", "stop", "carrier", "route", "drain", "move", "failback", "dead"})
+    void onlyASlowCheckWaitsForTheEndOfAHoldDown(String fault) {
         start(false);
         runUntilHoldDown();
         String other = owner.equals("a") ? "b" : "a";
 
         switch (fault) {
             case "crash" -> crash(owner);
+            case "dead" -> isOverloaded = false;
             case "cut" -> all.cut(owner);
             case "stop" -> all.testNode(owner).step(new Event.Leave());
             case "carrier" -> all.testNode(owner).step(new Event.Checked("ip", Fitness.UNFIT, "no carrier"));

@@ -29,8 +29,8 @@ public enum KnownOutage {
             "It has no vote until the other one lets it in, although it reaches the gateway"),
     HOLD_DOWN(
             Kind.FAULT,
-            "An address has moved four times in five minutes for a failed check, and the check fails again",
-            "It stays for up to a minute, because the check may fail wherever the address is"),
+            "An address has moved four times in five minutes for a failed check, and the check now times out",
+            "It stays for up to a minute, because an overload would follow the address"),
     DISK_HANGS(
             Kind.FAULT,
             "The disk of a server hangs, and its agent still answers",

@@ -33,6 +33,7 @@ final class Chaos {
     private final Cluster cluster;
     private final Simulation simulation;
     private final RandomGenerator random;
+    private final RandomGenerator failureKinds;
 
     /** Stream of its own, because it was added later. So most older seeds still give the same runs. */
     private final RandomGenerator rosters;
@@ -55,6 +56,7 @@ final class Chaos {
         this.plan = plan;
         simulation = cluster.simulation();
         random = simulation.random("chaos");
+        failureKinds = simulation.random("kinds of failed checks");
         rosters = simulation.random("rosters");
         operator = new Operator(cluster, simulation.random("operator"));
         orders = new RandomCommands(cluster, plan.simConfig().servers(), simulation.random("orders"));
@@ -369,7 +371,11 @@ final class Chaos {
                 become(each, any(List.of(Fitness.values())));
             } else {
                 HealthCheck check = any(system.supervision().health());
-                each.health().fail(system.name(), check);
+                if (failureKinds.nextBoolean()) {
+                    each.health().kill(system.name(), check);
+                } else {
+                    each.health().fail(system.name(), check);
+                }
                 later(spans(0.1, 8), () -> each.health().recover(system.name(), check));
             }
         }

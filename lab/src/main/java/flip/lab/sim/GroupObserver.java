@@ -260,6 +260,7 @@ final class GroupObserver {
 
         private boolean isHeldDown(SimHost holder) {
             return holder.health().failsCheck(spec)
+                    && !holder.health().hasDeadService(spec)
                     && simulation.nowNanos() < heldDownUntil.getOrDefault(spec.name(), Disturbances.NEVER);
         }
 

@@ -42,6 +42,10 @@ final class SimHealthChecks {
     private final SimHost host;
     private final Simulation simulation;
     private final Set<Target> failing = new LinkedHashSet<>();
+
+    /** Checks whose service is dead, so that they fail at once. Other failures are timeouts. */
+    private final Set<Target> dead = new LinkedHashSet<>();
+
     private final Map<String, Event.Checked> hostFindings = new TreeMap<>();
     private final SimHostMonitor monitor;
 
@@ -98,7 +102,8 @@ final class SimHealthChecks {
         }
         if (!host.isPaused()) {
             Optional<String> failure = fails(target) ? Optional.of("by chance") : Optional.empty();
-            report(List.of(new Event.Probed(target.system(), id, failure)));
+            report(List.of(
+                    new Event.Probed(target.system(), id, failure, failure.isPresent() && !dead.contains(target))));
         }
         simulation.after(target.check().interval().toNanos(), () -> probe(target, id, mine));
     }
@@ -132,7 +137,13 @@ final class SimHealthChecks {
         }
     }
 
-    /** Lets each try of a check fail. A check that fails in calm times passes instead. */
+    /** Does the same as {@link #fail}, but the tries fail at once. */
+    void kill(String system, HealthCheck check) {
+        dead.add(new Target(system, check));
+        fail(system, check);
+    }
+
+    /** Lets each try of a check time out. A check that fails in calm times passes instead. */
     void fail(String system, HealthCheck check) {
         failing.add(new Target(system, check));
         changed(system, check);
@@ -141,6 +152,7 @@ final class SimHealthChecks {
     }
 
     void recover(String system, HealthCheck check) {
+        dead.remove(new Target(system, check));
         if (failing.remove(new Target(system, check))) {
             changed(system, check);
         }
@@ -234,6 +246,13 @@ final class SimHealthChecks {
 
     boolean failsCheck(SystemSpec spec) {
         return spec.supervision().health().stream().anyMatch(it -> fails(new Target(spec.name(), it)));
+    }
+
+    boolean hasDeadService(SystemSpec spec) {
+        return spec.supervision().health().stream()
+                .filter(it -> !it.role())
+                .map(it -> new Target(spec.name(), it))
+                .anyMatch(it -> dead.contains(it) && fails(it));
     }
 
     /** Returns whether a check fails, or has only just recovered. */

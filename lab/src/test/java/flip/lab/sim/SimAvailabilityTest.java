@@ -100,13 +100,15 @@ public class SimAvailabilityTest {
                     .program();
         }
 
+        HealthCheck check() {
+            return cluster.simConfig().systems().get(0).supervision().health().get(0);
+        }
+
         void setCheck(SimHost host, boolean passes) {
-            HealthCheck check =
-                    cluster.simConfig().systems().get(0).supervision().health().get(0);
             if (passes) {
-                host.health().recover(SYSTEM, check);
+                host.health().recover(SYSTEM, check());
             } else {
-                host.health().fail(SYSTEM, check);
+                host.health().fail(SYSTEM, check());
             }
         }
 
@@ -294,6 +296,11 @@ public class SimAvailabilityTest {
     }
 
     @Test
+    void anAddressLeavesADeadServiceHoweverOftenItHasMoved() {
+        assertMovedWithoutExcuse(checkFailsWhereTheAddressIs(true), "b");
+    }
+
+    @Test
     void aNewAddressThatFailsIsTriedAgain() {
         Stage stage = new Stage(WITH_ARBITER).then(90, SimAvailabilityTest::addFailingAddress);
 
@@ -393,7 +400,7 @@ public class SimAvailabilityTest {
                             it.cluster.cut(it.b.id(), it.a.id(), true);
                             it.cluster.cut(it.a.id(), it.sim.host("c").id(), true);
                         })),
-                new StoredCase(KnownOutage.HOLD_DOWN, 50, SimAvailabilityTest::checkFailsWhereTheAddressIs));
+                new StoredCase(KnownOutage.HOLD_DOWN, 50, () -> checkFailsWhereTheAddressIs(false)));
     }
 
     private static Stage secondWinnerIsLeftAlone() {
@@ -423,11 +430,16 @@ public class SimAvailabilityTest {
         return stage;
     }
 
-    private static Stage checkFailsWhereTheAddressIs() {
+    private static Stage checkFailsWhereTheAddressIs(boolean isDead) {
         Stage stage = new Stage(withCheck(Fitness.UNFIT));
         for (int move = 0; move <= HoldDown.MAX_MOVES; move++) {
-            stage.setCheck(stage.a, move % 2 == 1);
-            stage.setCheck(stage.b, move % 2 == 0);
+            SimHost owner = move % 2 == 0 ? stage.a : stage.b;
+            stage.setCheck(owner == stage.a ? stage.b : stage.a, true);
+            if (isDead) {
+                owner.health().kill(SYSTEM, stage.check());
+            } else {
+                stage.setCheck(owner, false);
+            }
             stage.sim.run(move < HoldDown.MAX_MOVES ? 4_000 : 80_000);
         }
         return stage;

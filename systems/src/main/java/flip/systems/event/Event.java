@@ -47,8 +47,14 @@ public sealed interface Event {
      *
      * @param check id of the check
      * @param failure why the try failed; empty if it passed
+     * @param isSlow whether the try took half of its timeout or more, as under overload
      */
-    record Probed(String system, long check, Optional<String> failure) implements Report {}
+    record Probed(String system, long check, Optional<String> failure, boolean isSlow) implements Report {
+        /** A try that ended quickly. */
+        public Probed(String system, long check, Optional<String> failure) {
+            this(system, check, failure, false);
+        }
+    }
 
     /** {@link flip.systems.health.HostFitness} has another verdict for a system. */
     record Checked(String system, Fitness fitness, String reason, Routing routing) implements Report {

@@ -41,6 +41,7 @@ final class CheckState {
     private Optional<String> last = Optional.empty();
 
     private int repeats;
+    private boolean wasSlow;
     /** Good tries in a row, up to {@code rise}, and the moment of the first. */
     private int passes;
 
@@ -92,6 +93,11 @@ final class CheckState {
         return tried && !passing;
     }
 
+    /** Returns whether the check fails, and its last try failed quickly. An overloaded service would be slow. */
+    boolean isDead() {
+        return isFailing() && last.isPresent() && !wasSlow;
+    }
+
     /** Returns whether a try has failed, and the check has not recovered from that. */
     boolean hasUnrecoveredFailure() {
         return tried && condition.fitness() != Fitness.FIT;
@@ -113,7 +119,7 @@ final class CheckState {
     }
 
     /** Takes the result of a try. The first result counts at once, except for the first failure of an added check. */
-    void tried(Moment now, Optional<String> failure) {
+    void tried(Moment now, Optional<String> failure, boolean isSlow) {
         boolean isRepeated = repeatsFirstFailure && failure.isPresent();
         repeatsFirstFailure = false;
         if (isRepeated) {
@@ -124,6 +130,7 @@ final class CheckState {
         boolean wasFailing = isFailing();
         repeats = failure.equals(last) ? Math.min(STABLE_RESULTS, repeats + 1) : 1;
         last = failure;
+        wasSlow = isSlow;
         // Each new reason costs a view, so a failed check changes its reason only for one that
         // lasts.
         if (failure.isPresent() && (!tried || passing || repeats == STABLE_RESULTS)) {

@@ -18,8 +18,8 @@ import java.util.TreeMap;
  * hold-down, and keeps what it has for a while. Any other move ends the row, so one server that flaps begins no
  * hold-down.
  *
- * <p>Only checks are overruled. A hold-down ends with a failure of the host, with any order, and when the server gets
- * further data.
+ * <p>Only slow checks are overruled, because a service that fails at once is dead. A hold-down also ends with a failure
+ * of the host, with any order, and when the server gets further data.
  */
 public final class HoldDown {
     /** The move with this number within {@link #WINDOW} begins a hold-down, and so does each later one. */
@@ -38,7 +38,7 @@ public final class HoldDown {
 
     /** Sentence for people. */
     public static String sentence(ServerId owner, String system) {
-        return "%s stays on %s for up to %d s, whatever its checks say: it has moved %d times in %d minutes for a failed check"
+        return "%s stays on %s for up to %d s, even if its checks time out: it has moved %d times in %d minutes for a failed check"
                 .formatted(system, owner, LENGTH.toSeconds(), MAX_MOVES, WINDOW.toMinutes());
     }
 

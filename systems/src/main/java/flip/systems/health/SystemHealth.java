@@ -84,16 +84,17 @@ public final class SystemHealth {
     }
 
     /** Takes the result of a try. Returns whether that may change the fitness. */
-    public boolean probed(Moment now, long check, Optional<String> failure) {
+    public boolean probed(Moment now, long check, Optional<String> failure, boolean isSlow) {
         CheckState state = checks.get(check);
         if (state == null) {
             return false; // The check was removed while it ran.
         }
         HealthCondition before = state.condition();
         boolean wasUnproven = state.isUnproven();
-        state.tried(now, failure);
+        boolean wasDead = state.isDead();
+        state.tried(now, failure, isSlow);
         updateRole();
-        return !state.condition().equals(before) || state.isUnproven() != wasUnproven;
+        return !state.condition().equals(before) || state.isUnproven() != wasUnproven || state.isDead() != wasDead;
     }
 
     /** Sets whether only host and link count. The checks keep their state meanwhile. */
@@ -131,6 +132,11 @@ public final class SystemHealth {
     /** Returns whether the host or a link is unfit, whatever the checks say. */
     boolean isHostFailing() {
         return host.fitness() == Fitness.UNFIT || link.fitness() == Fitness.UNFIT;
+    }
+
+    /** Returns whether a check shows that its service is dead, and not just overloaded. */
+    boolean isServiceDead() {
+        return serviceChecks().anyMatch(CheckState::isDead);
     }
 
     /** Returns whether the server is unfit only by checks that have not passed since that moment. */

@@ -226,7 +226,7 @@ public final class Reconciler {
             health(checked.system()).hostChecked(now, checked.fitness(), checked.reason(), checked.routing());
             trigger.change();
         } else if (event instanceof Event.Probed probed
-                && health(probed.system()).probed(now, probed.check(), probed.failure())) {
+                && health(probed.system()).probed(now, probed.check(), probed.failure(), probed.isSlow())) {
             trigger.change();
         } else if (event instanceof Event.InterfacesAwaited awaited) {
             acquirer.awaitInterfaces(awaited.systems());

@@ -35,7 +35,8 @@ class SystemHealthTest {
     private String probe(HealthCheck check, String tries) {
         List<String> words = new ArrayList<>();
         for (int at = 0; at < tries.length(); at++) {
-            health.probed(new Moment(0), check.id(), tries.charAt(at) == '+' ? Optional.empty() : Optional.of("no"));
+            health.probed(
+                    new Moment(0), check.id(), tries.charAt(at) == '+' ? Optional.empty() : Optional.of("no"), false);
             words.add(fitness());
         }
         return String.join(" ", words);

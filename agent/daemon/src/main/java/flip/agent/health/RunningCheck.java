@@ -9,7 +9,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -41,8 +40,14 @@ final class RunningCheck {
         this.attempt = attempt;
     }
 
-    /** Begins the tries after a delay. The consumer gets each result, and must not block. */
-    void start(Duration delay, Consumer<Optional<String>> results) {
+    /** Takes the result of each try. It must not block. */
+    interface Listener {
+        /** See {@link flip.systems.event.Event.Probed}. */
+        void tried(Optional<String> failure, boolean isSlow);
+    }
+
+    /** Begins the tries after a delay. */
+    void start(Duration delay, Listener results) {
         schedule(System.nanoTime() + delay.toNanos(), results);
     }
 
@@ -52,12 +57,12 @@ final class RunningCheck {
         interrupt(latest);
     }
 
-    private void schedule(long dueNanos, Consumer<Optional<String>> results) {
+    private void schedule(long dueNanos, Listener results) {
         Future<?> unused =
                 Threads.schedule(Duration.ofNanos(dueNanos - System.nanoTime()), () -> repeat(dueNanos, results));
     }
 
-    private void repeat(long dueNanos, Consumer<Optional<String>> results) {
+    private void repeat(long dueNanos, Listener results) {
         if (stopped) {
             return;
         }
@@ -65,7 +70,9 @@ final class RunningCheck {
         Threads.reportIfFails(tryOnce().thenAccept(failure -> {
             try {
                 if (!stopped) {
-                    results.accept(failure);
+                    results.tried(
+                            failure,
+                            System.nanoTime() - startNanos >= check.timeout().toNanos() / 2);
                     Latency.CHECK.recordSince(startNanos);
                 }
             } finally {

@@ -26,7 +26,7 @@ final class Subscribers {
      */
     synchronized void set(Set<Subscriber> next) {
         if (hasPassed) {
-            Sets.difference(next, all).forEach(it -> submit(it, Optional.empty()));
+            Sets.difference(next, all).forEach(it -> submit(it, Optional.empty(), false));
         }
         all = ImmutableSet.copyOf(next);
     }
@@ -36,12 +36,12 @@ final class Subscribers {
     }
 
     /** Passes the result of a try on. Does not block. */
-    synchronized void publish(Optional<String> failure) {
+    synchronized void publish(Optional<String> failure, boolean isSlow) {
         hasPassed = failure.isEmpty();
-        all.forEach(it -> submit(it, failure));
+        all.forEach(it -> submit(it, failure, isSlow));
     }
 
-    private void submit(Subscriber subscriber, Optional<String> failure) {
-        node.accept(new Event.Probed(subscriber.system(), subscriber.check(), failure));
+    private void submit(Subscriber subscriber, Optional<String> failure, boolean isSlow) {
+        node.accept(new Event.Probed(subscriber.system(), subscriber.check(), failure, isSlow));
     }
 }

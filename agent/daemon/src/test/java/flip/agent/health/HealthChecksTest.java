@@ -133,6 +133,19 @@ class HealthChecksTest {
         assertThat(runs()).containsExactly("a/");
     }
 
+    @ParameterizedTest
+    @CsvSource({"exit 1, false", "exec sleep 60, true"})
+    void aTimeoutIsToldApartFromAQuickFailure(String command, boolean isSlow) throws IOException {
+        Files.writeString(folder.resolve("log"), "#!/bin/sh\n" + command + "\n");
+        configure("{\"command\": [\"log\"], \"timeout\": \"%s\"}".formatted(isSlow ? "200 ms" : "1 min"), "");
+
+        checks.use(context.plan());
+
+        await().until(() -> !results.isEmpty());
+        assertThat(results.element().failure()).isPresent();
+        assertThat(results.element().isSlow()).isEqualTo(isSlow);
+    }
+
     private static String check(String command, int penalty) {
         return "{\"command\": [\"%s\"], \"interval\": \"10 min\", \"penalty\": %d}"
                 .formatted(command.replace(" ", "\", \""), penalty);
