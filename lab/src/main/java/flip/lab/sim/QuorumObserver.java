@@ -21,6 +21,9 @@ import java.util.TreeMap;
  * Of a view on the disks it takes only the voters and the document, never who is up.
  */
 final class QuorumObserver {
+    /** Time until a pair goes on beside a disk that hangs: 20 s until its agent says so, and 10 s by R20. */
+    private static final Duration PAIR_DISK_TIMEOUT = Duration.ofSeconds(30);
+
     private final Cluster cluster;
     private final Simulation simulation;
     private View view = View.NONE;
@@ -182,7 +185,7 @@ final class QuorumObserver {
         if (!quorate.contains(host)) {
             return Optional.of(view.isFormed() ? KnownOutage.NO_QUORUM : KnownOutage.FIRST_START);
         }
-        if (!view.hasWitness() || hasGateway()) {
+        if (!view.hasWitness()) {
             return Optional.empty();
         }
         List<SimHost> pair = view.voters().stream().map(cluster::host).toList();
@@ -195,8 +198,12 @@ final class QuorumObserver {
             if (missing.isRunning()
                     && missing.disk().isStalled()
                     && hasRoute(missing, present)
-                    && hasRoute(present, missing)) {
+                    && hasRoute(present, missing)
+                    && isWithin(PAIR_DISK_TIMEOUT.plus(cluster.longestBinding().multipliedBy(2)))) {
                 return Optional.of(KnownOutage.DISK_HANGS);
+            }
+            if (hasGateway()) {
+                continue;
             }
             boolean hasYielded =
                     present.shutDownAtNanos() >= renewedAtNanos && hasOutcome(present, WitnessState.Outcome.YIELDED);
@@ -212,6 +219,11 @@ final class QuorumObserver {
             }
         }
         return Optional.empty();
+    }
+
+    /** Returns whether the last fault of a host or link is at most so old. */
+    private boolean isWithin(Duration time) {
+        return simulation.nowNanos() - simulation.disturbances().ofCluster() <= time.toNanos();
     }
 
     /** Returns whether a server has stopped on request, while its store answered and nothing else hit it. */
