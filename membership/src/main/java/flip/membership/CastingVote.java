@@ -206,6 +206,8 @@ final class CastingVote {
         testDisk(now);
         if (outcome() == Outcome.OPEN && self.peerHasFlag(Header.Flag.YIELDED)) {
             win(peer() + " has stopped", effects);
+        } else if (outcome() == Outcome.OPEN && !isStore() && replacesFailingDisk(now)) {
+            win(peer() + " cannot write to its disk", effects);
         } else if (outcome() == Outcome.OPEN && mayYield(now)) {
             setOutcome(Outcome.YIELDED);
         }
@@ -216,6 +218,14 @@ final class CastingVote {
             client.ask(now, CLAIM_SUFFIX, self.id(), !asksAsSenior, effects);
         }
         updateHandoff(now, effects);
+    }
+
+    /**
+     * W2: returns whether only this voter can still write. The gateway cannot decide that case, because the peer
+     * answers for its addresses. The peer's lease then needs this server's grant, as after any claim.
+     */
+    private boolean replacesFailingDisk(Moment now) {
+        return mayClaim() && isInContact(now) && self.peerHasFlag(Header.Flag.DISK);
     }
 
     /**

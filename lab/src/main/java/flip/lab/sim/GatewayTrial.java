@@ -42,6 +42,7 @@ final class GatewayTrial {
 
     private final Simulation simulation;
     private final RandomGenerator random;
+    private final RandomGenerator diskFaults;
     private final Cluster cluster;
     private final AvailabilityMonitor availability;
     private final List<DatumName> data;
@@ -56,6 +57,7 @@ final class GatewayTrial {
     GatewayTrial(long seed, Trace trace) {
         simulation = new Simulation(seed, trace);
         random = simulation.random("gateway");
+        diskFaults = simulation.random("disks of the pair");
         SimConfig config = config(random);
         data = config.systems().get(0).groups().stream()
                 .map(it -> new DatumName("ip", it.name()))
@@ -92,6 +94,9 @@ final class GatewayTrial {
             cluster.hosts().forEach(SimHost::start);
             heal();
             for (int round = 0; round < ROUNDS; round++) {
+                if (hasStandstills && diskFaults.nextInt(4) == 0) {
+                    stallDisk();
+                }
                 cluster.witness().faults(0.3 * random.nextDouble());
                 for (int left = 1 + random.nextInt(12); left > 0; left--) {
                     causeFault();
@@ -147,6 +152,14 @@ final class GatewayTrial {
         }
     }
 
+    /** The disk hangs until the pair heals. Its agent may have noticed that before the next fault. */
+    private void stallDisk() {
+        SimHost host = cluster.hosts().get(diskFaults.nextInt(2));
+        log("DISK_STALL " + host.id());
+        host.disk().stall(Duration.ofHours(1).toNanos());
+        watch(Duration.ofMillis(diskFaults.nextLong(40_000)));
+    }
+
     private SimHost anyHost() {
         return cluster.hosts().get(random.nextInt(2));
     }
@@ -188,6 +201,7 @@ final class GatewayTrial {
     }
 
     private void heal() {
+        cluster.hosts().forEach(it -> it.disk().stallEnds());
         become(Segment.WHOLE, anyHost());
         restartAll();
         await(

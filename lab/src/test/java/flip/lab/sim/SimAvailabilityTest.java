@@ -339,6 +339,15 @@ public class SimAvailabilityTest {
         assertThat(stage.servers()).containsExactly("b");
     }
 
+    @Test
+    void besideTheGatewayAnAddressLeavesAnOwnerWhoseDiskAndServiceAreDead() {
+        Stage stage = new Stage(PAIR.with(withCheck(Fitness.UNFIT).systems()).witnessedBy(SimWitness.GATEWAY))
+                .then(10, it -> it.a.disk().stall(Duration.ofHours(1).toNanos()))
+                .then(60, it -> it.setCheck(it.a, false));
+
+        assertThat(stage.servers()).containsExactly("b");
+    }
+
     /** Scenario with an outage that only this entry of the list excuses. */
     private record StoredCase(KnownOutage excuse, int outageSeconds, Supplier<Stage> scenario) {
         @Override
