@@ -38,13 +38,20 @@ public enum KnownOutage {
     ONE_WAY_LINKS(
             Kind.FAULT,
             "A server hears only one voter, and only another one hears it",
-            "It gets no lease, and is not voted down either");
+            "It gets no lease, and is not voted down either"),
+    RELAYED_PAIR(
+            Kind.FAULT,
+            "A pair has a further server that does not vote, and one link between the three is cut",
+            "Pings pass through the third server, so nobody asks the witness. Requests and votes do not pass");
 
     /** Whether an outage is there to stay. */
     public enum Kind {
         /** Serving could give two owners. docs/background/how-flip-works.md lists these. */
         PRICE,
-        /** flip could serve. Each has a stored case, which fails when the fault is gone. */
+        /**
+         * flip could serve, but the situation is rare: docs/internals/evidence.md says why each stays. Each has a
+         * stored case, which fails when the fault is gone.
+         */
         FAULT
     }
 

@@ -182,6 +182,9 @@ final class QuorumObserver {
                 && cluster.witness().isReachedBy(host.id())) {
             return Optional.of(KnownOutage.SECOND_WINNER_LEFT_ALONE);
         }
+        if (hasGateway() && needsWitness() && isAdmittedUnknowingly(host)) {
+            return Optional.of(KnownOutage.SECOND_WINNER_LEFT_ALONE);
+        }
         if (!quorate.contains(host)) {
             return Optional.of(view.isFormed() ? KnownOutage.NO_QUORUM : KnownOutage.FIRST_START);
         }
@@ -226,6 +229,11 @@ final class QuorumObserver {
         return simulation.nowNanos() - simulation.disturbances().ofCluster() <= time.toNanos();
     }
 
+    /** Returns whether a server with a new identity was let in, and has not heard of that. */
+    private boolean isAdmittedUnknowingly(SimHost host) {
+        return view.isFormed() && votes(host) && !newestView(List.of(host)).isVoter(host.id(), host.identity());
+    }
+
     /** Returns whether a server has stopped on request, while its store answered and nothing else hit it. */
     private boolean hasStoppedBesideStore(SimHost host) {
         return !hasGateway()
@@ -266,12 +274,22 @@ final class QuorumObserver {
         if (hasOneWayLinks(host)) {
             return Optional.of(KnownOutage.ONE_WAY_LINKS);
         }
+        if (view.hasWitness() && workingVoters.size() == 2 && isRelayedToVoter(host)) {
+            return Optional.of(KnownOutage.RELAYED_PAIR);
+        }
         return Optional.empty();
     }
 
     /** Returns whether a quorum needs the witness, because the voters of a pair do not both work and talk. */
     boolean needsWitness() {
         return view.hasWitness() && (workingVoters.size() < 2 || !isLinked(workingVoters.get(0), workingVoters.get(1)));
+    }
+
+    /** Returns whether a server and a voter exchange messages, but only through a third server. */
+    private boolean isRelayedToVoter(SimHost host) {
+        return host.isRunning()
+                && workingVoters.stream()
+                        .anyMatch(it -> !isLinked(host, it) && hasRoute(host, it) && hasRoute(it, host));
     }
 
     /** Returns whether a server hears a quorum and is heard by it, but only over links that each pass one direction. */

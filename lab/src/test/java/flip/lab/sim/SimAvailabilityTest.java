@@ -7,6 +7,7 @@ import flip.lab.check.Availability;
 import flip.lab.check.KnownOutage;
 import flip.lab.check.Violation;
 import flip.membership.protocol.Fitness;
+import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
 import flip.mutant.Mutant;
@@ -409,7 +410,22 @@ public class SimAvailabilityTest {
                             it.cluster.cut(it.b.id(), it.a.id(), true);
                             it.cluster.cut(it.a.id(), it.sim.host("c").id(), true);
                         })),
+                new StoredCase(
+                        KnownOutage.RELAYED_PAIR,
+                        25,
+                        () -> new Stage(pairWithNonVoter())
+                                .then(5, it -> it.cluster.cut(it.a.id(), it.b.id(), true))
+                                .then(30, it -> it.setCheck(it.a, false))),
                 new StoredCase(KnownOutage.HOLD_DOWN, 50, () -> checkFailsWhereTheAddressIs(false)));
+    }
+
+    private static SimConfig pairWithNonVoter() {
+        ImmutableList<Server> servers = ImmutableList.<Server>builder()
+                .addAll(PAIR.servers())
+                .add(new Server(new ServerId("x"), "10.0.0.9", 2200, 1, false))
+                .build();
+        return SimConfig.of(1, TIMING, servers, withCheck(Fitness.UNFIT).systems())
+                .witnessedBy(SimWitness.STORE);
     }
 
     private static Stage secondWinnerIsLeftAlone() {
