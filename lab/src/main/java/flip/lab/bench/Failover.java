@@ -37,6 +37,7 @@ public final class Failover {
             - keepalived is Debian's, on two servers, with VRRP 3 and priorities 150 and 100.
             - The last two columns divide the median and the worst of flip by those of keepalived. Below 1, flip is better.
               250/1000/375, the default, is compared with `advert_int 1`, and 100/150/50 with `advert_int 0.1`.
+              Only 500/3000/375, the profile `vm`, outlasts as long a pause as `advert_int 1`. It is compared with that, too.
             - A section shows the code of its date, and 1000/1500/375 was the default once. Measure it again before you quote it.
             """.formatted(QUESTION_PERIOD.toMillis());
 

@@ -19,6 +19,16 @@ final class FailoverChart {
             new Panel(PlannedMoveBenchmark.SILENCE, "The owner is stopped on purpose: clients wait"),
             new Panel(CrashBenchmark.MEMORY, "Resident memory on the owner"));
 
+    private record Pair(String title, ContenderSpec flip) {}
+
+    /** Each pair has keepalived with its default timings. */
+    private static final List<Pair> PAIRS = List.of(
+            new Pair("equal tolerance", ContenderSpec.FLIP_VM),
+            new Pair("default timings", ContenderSpec.FLIP_DEFAULT));
+
+    private static final List<ContenderSpec> SHOWN =
+            List.of(ContenderSpec.FLIP_VM, ContenderSpec.FLIP_DEFAULT, ContenderSpec.KEEPALIVED_DEFAULT);
+
     private static final int WIDTH = 800;
     private static final int MARGIN = 24;
     private static final int NAME_X = 136;
@@ -69,9 +79,9 @@ final class FailoverChart {
     static Optional<FailoverChart> of(List<Samples> samples) {
         List<Samples> bars = new ArrayList<>();
         for (Panel panel : PANELS) {
-            ContenderSpec.ALL.forEach(spec -> find(samples, panel, spec).ifPresent(bars::add));
+            SHOWN.forEach(spec -> find(samples, panel, spec).ifPresent(bars::add));
         }
-        if (bars.size() < PANELS.size() * ContenderSpec.ALL.size()
+        if (bars.size() < PANELS.size() * SHOWN.size()
                 || bars.stream().map(bar -> bar.values().size()).distinct().count() > 1) {
             return Optional.empty();
         }
@@ -103,12 +113,10 @@ final class FailoverChart {
         double scale = highest > 0 ? MAX_BAR_WIDTH / highest : 0;
         text("title", MARGIN, panel.title());
         y += ROW_HEIGHT + 4;
-        for (boolean isFast : List.of(false, true)) {
-            text("note", MARGIN, isFast ? "short timings" : "default timings");
-            for (ContenderSpec spec : ContenderSpec.ALL) {
-                if (spec.isFast() == isFast) {
-                    row(spec, find(bars, panel, spec).orElseThrow(), scale);
-                }
+        for (Pair pair : PAIRS) {
+            text("note", MARGIN, pair.title());
+            for (ContenderSpec spec : List.of(pair.flip(), ContenderSpec.KEEPALIVED_DEFAULT)) {
+                row(spec, find(bars, panel, spec).orElseThrow(), scale);
             }
             y += PAIR_GAP;
         }
@@ -136,6 +144,7 @@ final class FailoverChart {
                         .formatted(runs, runs == 1 ? "run" : "runs")
                 + " Each panel has its own scale.");
         lines.add("flip's timings are gossip_interval/ping_timeout/guard in milliseconds.");
+        lines.add("At equal tolerance, flip has the profile vm, and both are made to outlast a pause of 2.5 s.");
         lines.addAll(setup);
         for (String line : lines) {
             text("note", MARGIN, line);

@@ -17,6 +17,7 @@ final class SamplesTable {
     /** Pairs for the comparison: slow timings with slow ones, fast ones with fast ones. */
     private static final Map<String, String> PAIRS = Map.of(
             "flip 250/1000/375", "keepalived advert_int 1",
+            "flip 500/3000/375", "keepalived advert_int 1",
             "flip 100/150/50", "keepalived advert_int 0.1");
 
     private final List<Samples> rows = new ArrayList<>();

@@ -12,8 +12,8 @@ record StallBenchmark() implements Benchmark {
     private static final int TRIES = 5;
 
     /** The lengths that a bisection chooses from, in milliseconds. */
-    private static final List<Integer> LENGTHS =
-            List.of(0, 25, 50, 100, 150, 200, 300, 400, 500, 600, 700, 800, 1000, 1500, 2000, 3000);
+    private static final List<Integer> LENGTHS = List.of(
+            0, 25, 50, 100, 150, 200, 300, 400, 500, 600, 700, 800, 1000, 1500, 2000, 2200, 2400, 2500, 2600, 3000);
 
     @Override
     public String name() {

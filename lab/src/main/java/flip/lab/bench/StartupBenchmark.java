@@ -24,7 +24,7 @@ record StartupBenchmark(int runs) implements Benchmark {
 
     @Override
     public boolean isFor(ContenderSpec contenderSpec) {
-        return contenderSpec.program().equals(FlipContender.PROGRAM) && contenderSpec.isFast();
+        return contenderSpec.equals(ContenderSpec.FLIP_SHORTEST);
     }
 
     @Override

@@ -34,7 +34,6 @@ record WitnessBenchmark(int runs) implements Benchmark {
                 .map(third -> new ContenderSpec(
                         FlipContender.PROGRAM,
                         name(third),
-                        false,
                         lab -> new FlipContender(lab, Timings.LAN, name(third), Repository.root(), true, third)))
                 .toList();
     }

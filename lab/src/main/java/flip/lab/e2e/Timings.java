@@ -10,6 +10,9 @@ public record Timings(Duration gossipInterval, Duration pingTimeout, Duration gu
     /** Timings of {@code "profile": "lan"}, the default. */
     public static final Timings LAN = of(250, 1000, 375);
 
+    /** Timings of {@code "profile": "vm"}. */
+    public static final Timings VM = of(500, 3000, 375);
+
     /** Shortest timings that a local network allows. */
     public static final Timings SHORTEST = of(100, 150, 50);
 

@@ -22,9 +22,9 @@ class FailoverChartTest {
 
         List<String> widths = select(svg, BARS + "/@width");
 
-        assertThat(widths.subList(0, 4)).containsExactly("45.0", "90.0", "135.0", "180.0");
+        assertThat(widths.subList(0, 4)).containsExactly("180.0", "120.0", "60.0", "120.0");
         assertThat(widths.subList(8, 12)).isEqualTo(widths.subList(0, 4));
-        assertThat(select(svg, "//*[@class='range']/@d").get(3))
+        assertThat(select(svg, "//*[@class='range']/@d").get(0))
                 .startsWith("M410.0 ")
                 .contains("H590.0");
     }
@@ -39,18 +39,18 @@ class FailoverChartTest {
         assertThat(texts)
                 .startsWith(
                         "The owner crashes: clients wait",
+                        "equal tolerance",
+                        "flip 500/3000/375",
+                        "3,000 ms",
+                        "1,500 to 4,500",
+                        "keepalived advert_int 1",
+                        "2,000 ms",
+                        "1,000 to 3,000",
                         "default timings",
                         "flip 250/1000/375",
                         "1,000 ms",
                         "500 to 1,500",
-                        "keepalived advert_int 1",
-                        "2,000 ms",
-                        "1,000 to 3,000",
-                        "short timings",
-                        "flip 100/150/50",
-                        "3,000 ms",
-                        "1,500 to 4,500",
-                        "keepalived advert_int 0.1")
+                        "keepalived advert_int 1")
                 .contains("100 ms", "10 MB");
     }
 
@@ -65,7 +65,7 @@ class FailoverChartTest {
     void aMissingContenderLeavesNoChart() {
         List<Samples> samples = samples();
 
-        samples.remove(samples.size() - 1);
+        samples.remove(0);
 
         assertThat(FailoverChart.of(samples)).isEmpty();
     }
