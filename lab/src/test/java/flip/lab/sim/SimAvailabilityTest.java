@@ -349,6 +349,23 @@ public class SimAvailabilityTest {
         assertThat(stage.servers()).containsExactly("b");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "b"})
+    void besideTheGatewayAServerThatReturnsLeavesTheCastingVoteToAPeerWithADeadDisk(String id) {
+        Stage stage = new Stage(PAIR.witnessedBy(SimWitness.GATEWAY));
+        SimHost holder = stage.sim.host(id);
+        SimHost other = holder == stage.a ? stage.b : stage.a;
+        stage.cluster.checks().disable(); // They do not hold beside the gateway.
+
+        stage.then(10, it -> other.crash())
+                .then(30, it -> holder.disk().stall(Duration.ofHours(1).toNanos()))
+                .then(30, it -> other.start());
+        assertThat(stage.servers()).containsExactly(id);
+
+        stage.then(5, it -> holder.crash());
+        assertThat(stage.servers()).containsExactly(other.id().value());
+    }
+
     /** Scenario with an outage that only this entry of the list excuses. */
     private record StoredCase(KnownOutage excuse, int outageSeconds, Supplier<Stage> scenario) {
         @Override
