@@ -1,5 +1,7 @@
 package flip.lab.sim;
 
+import flip.systems.status.NodeStatus;
+import flip.systems.catalog.Verb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableList;
@@ -366,6 +368,46 @@ public class SimAvailabilityTest {
         assertThat(stage.servers()).containsExactly(other.id().value());
     }
 
+    @Test
+    void theRetryOfANewAddressIsNoOutageOfItsGroup() {
+        Stage stage = new Stage(SimFixture.simConfig(3, 2, TIMING, "x"));
+        addAddressThatKeepsFailing(stage, true, 20);
+        long runs = stage.a.scripts().count();
+
+        for (int second = 0; second < 90; second++) {
+            failEachAlive(stage, true, 1);
+            assertThat(stage.b.status().orElseThrow().systems())
+                    .allMatch(it -> it.outage() == NodeStatus.Outage.NONE);
+        }
+        assertThat(stage.a.scripts().count()).isGreaterThan(runs);
+    }
+
+    @Test
+    void aNewAddressThatFailsIsNotTriedInALoop() {
+        Stage stage = new Stage(changed(
+                SimFixture.simConfig(3, 2, TIMING, "x"),
+                it -> new SystemSpec(it.name(), it.kind(), it.groups(), it.servers(), it.steps(), it.policy(), it.conflict(), it.timeout(), it.retries(), it.retryDelay(), Duration.ZERO, it.handoverTimeout(), it.parallel(), it.supervision())));
+
+        addAddressThatKeepsFailing(stage, false, 20);
+
+        assertThat(stage.a.scripts().count()).isBetween(4L, 12L);
+    }
+
+    private static void addAddressThatKeepsFailing(Stage stage, boolean hangs, int seconds) {
+        stage.cluster.offer(stage.a, withSecondAddress(stage.cluster.simConfig()));
+        failEachAlive(stage, hangs, seconds);
+    }
+
+    /** Lets time pass, in which each {@code alive} fails or hangs, and the {@code down} after it works. */
+    private static void failEachAlive(Stage stage, boolean hangs, int seconds) {
+        ScriptBehavior good = ScriptBehavior.good(TIMING.guard().toNanos());
+        ScriptBehavior bad = hangs ? good.withFaults(0, 1, 0) : good.withFaults(1, 0, 0);
+        for (int millis = 0; millis < seconds * 1000; millis++) {
+            stage.a.scripts().scriptBehavior(stage.a.scripts().isRunning(it -> it.verb() == Verb.ALIVE) ? good : bad);
+            stage.sim.run(1);
+        }
+    }
+
     /** Scenario with an outage that only this entry of the list excuses. */
     private record StoredCase(KnownOutage excuse, int outageSeconds, Supplier<Stage> scenario) {
         @Override
@@ -457,11 +499,15 @@ public class SimAvailabilityTest {
 
     private static void addFailingAddress(Stage stage) {
         stage.breakScripts(stage.a);
-        DataGroup grown = new DataGroup(
-                "x", ImmutableList.of(SimConfigCodec.datum("x"), SimConfigCodec.datum("y")), ImmutableList.of());
-        stage.cluster.offer(stage.a, changed(WITH_ARBITER, it -> it.with(ImmutableList.of(grown))));
+        stage.cluster.offer(stage.a, withSecondAddress(WITH_ARBITER));
         stage.sim.until(() -> stage.cluster.holds().all().size() == 2);
         stage.a.scripts().scriptBehavior(ScriptBehavior.good(TIMING.guard().toNanos()));
+    }
+
+    private static SimConfig withSecondAddress(SimConfig config) {
+        DataGroup grown = new DataGroup(
+                "x", ImmutableList.of(SimConfigCodec.datum("x"), SimConfigCodec.datum("y")), ImmutableList.of());
+        return changed(config, it -> it.with(ImmutableList.of(grown)));
     }
 
     private static Stage flappedSixTimes() {

@@ -1,5 +1,6 @@
 package flip.systems.reconciler;
 
+import java.util.function.Predicate;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import flip.membership.MemberStatus;
@@ -51,7 +52,7 @@ final class Acquirer {
     /** Groups of this server that are not completely held. */
     private final Map<DataGroupName, PlacedGroup> missing = new TreeMap<>();
 
-    /** Moment since which each of those groups is missing, the oldest first. */
+    /** Moment since which each of those groups is missing, the oldest first. A mere retry of an added datum does not count. */
     private final Map<DataGroupName, Moment> missingSince = new LinkedHashMap<>();
 
     /** Missing groups that wait only for a free run. */
@@ -132,9 +133,12 @@ final class Acquirer {
             ready.remove(placed.name());
             if (isAlive(placed)) {
                 missing.remove(placed.name());
-                missingSince.remove(placed.name());
             } else {
                 missing.put(placed.name(), placed);
+            }
+            if (nextRequired(placed).isEmpty()) {
+                missingSince.remove(placed.name());
+            } else {
                 missingSince.putIfAbsent(placed.name(), now);
             }
         }
@@ -223,6 +227,11 @@ final class Acquirer {
         return missing.isEmpty();
     }
 
+    /** Returns whether a group lacked more at the last check than a datum that it goes on without. */
+    boolean isAnyMissing() {
+        return !missingSince.isEmpty();
+    }
+
     /** Groups that have been missing for longer than that, the oldest first. */
     Stream<PlacedGroup> missingFor(Moment now, Duration time) {
         return missingSince.entrySet().stream()
@@ -236,12 +245,20 @@ final class Acquirer {
 
     /**
      * Next step of the group. Its data get their first step one after the other, then their second, and so on. So no
-     * address waits for a script.
+     * address waits for a script. The retry of an added datum comes last.
      */
     private Optional<NextStep> next(PlacedGroup placed) {
+        return nextRequired(placed).or(() -> next(placed, rollbacks::isSkipped));
+    }
+
+    private Optional<NextStep> nextRequired(PlacedGroup placed) {
+        return next(placed, rollbacks::hasFailedToAdd);
+    }
+
+    private Optional<NextStep> next(PlacedGroup placed, Predicate<DatumName> isLeftOut) {
         NextStep next = null;
         for (ConfiguredDatum wanted : placed.configuredData()) {
-            if (rollbacks.isSkipped(wanted.name())) {
+            if (isLeftOut.test(wanted.name())) {
                 continue;
             }
             ConfiguredDatum datum = settings(wanted);

@@ -434,7 +434,7 @@ public final class Reconciler {
 
     /** Returns whether this server lacks data that the plan gives it. */
     public boolean isDataMissing() {
-        return !acquirer.isDone();
+        return acquirer.isAnyMissing();
     }
 
     /** Groups that this server has lacked for longer than a handover takes, the oldest first. */

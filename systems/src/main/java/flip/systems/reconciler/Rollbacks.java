@@ -122,6 +122,11 @@ public final class Rollbacks {
         return failedToAdd.add(name);
     }
 
+    /** Returns whether an added datum has failed, and has not been acquired since. */
+    boolean hasFailedToAdd(DatumName name) {
+        return failedToAdd.contains(name);
+    }
+
     boolean isSkipped(DatumName name) {
         return skippedUntil.containsKey(name);
     }

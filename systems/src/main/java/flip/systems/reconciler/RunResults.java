@@ -1,5 +1,6 @@
 package flip.systems.reconciler;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.Table;
 import com.google.common.collect.TreeBasedTable;
 import flip.membership.Notice;
@@ -18,6 +19,9 @@ import java.util.Optional;
 
 /** Takes the end of a run, or the loss of a datum, and notes what that means for its group. */
 final class RunResults {
+    /** Least time between two tries of an added datum, because {@code failure_timeout} may be zero. */
+    private static final Duration MIN_SKIP = Duration.ofSeconds(1);
+
     /** Time without a failure after which a datum has all its retries again. */
     private static final Duration RESET_AFTER = Duration.ofSeconds(90);
 
@@ -116,7 +120,7 @@ final class RunResults {
 
     /** Lets a group go on without a datum that was added to it, and has failed. */
     private void skip(Moment now, PlacedGroup placed, DatumName name) {
-        Duration pause = placed.spec().failureTimeout();
+        Duration pause = Comparators.max(placed.spec().failureTimeout(), MIN_SKIP);
         releaser.release(now, name, 0);
         if (rollbacks.skip(name, now.plus(pause))) {
             publish(new Notice.Generic(
