@@ -25,6 +25,7 @@ final class Members {
     /** Sorted by id, and hashed: each event looks up every member. */
     private final LinkedHashMap<ServerId, Member> members = new LinkedHashMap<>();
 
+    private final Moment startedAt;
     private Moment restartedAt;
 
     /** When the members last got more time to answer, oldest first. */
@@ -32,6 +33,7 @@ final class Members {
 
     Members(ServerId self, Moment now) {
         this.self = self;
+        this.startedAt = now;
         this.restartedAt = now;
     }
 
@@ -102,6 +104,6 @@ final class Members {
         Moment since = Moment.later(identity.activeReachedAt(), restartedAt);
         boolean isOverdue =
                 extendedAt.size() > MAX_EXTENSIONS && identity.reachedAt().isBefore(extendedAt.element());
-        return isOverdue ? Moment.earlier(since, identity.reachedAt()) : since;
+        return isOverdue ? Moment.earlier(since, Moment.later(identity.reachedAt(), startedAt)) : since;
     }
 }

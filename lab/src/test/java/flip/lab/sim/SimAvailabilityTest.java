@@ -408,6 +408,25 @@ public class SimAvailabilityTest {
         }
     }
 
+    @Test
+    void aServerThatWasNeverReachedIsSilentSinceTheStart() {
+        Stage stage = new Stage(WITH_ARBITER).then(1, it -> it.cluster.hosts().forEach(SimHost::crash));
+        stage.b.start();
+        stage.sim.host("c").start();
+        for (int left = 3; left > 0; left--) {
+            stage.sim.run(100);
+            stage.b.pause(true);
+            stage.sim.run(600);
+            stage.b.resume();
+        }
+        stage.sim.run(3000);
+
+        assertThat(stage.sim.lines())
+                .filteredOn(it -> it.contains("a is suspected"))
+                .isNotEmpty()
+                .allMatch(it -> it.matches(".* for \\d{1,4} ms.*"));
+    }
+
     /** Scenario with an outage that only this entry of the list excuses. */
     private record StoredCase(KnownOutage excuse, int outageSeconds, Supplier<Stage> scenario) {
         @Override
