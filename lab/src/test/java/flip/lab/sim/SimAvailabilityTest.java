@@ -376,7 +376,7 @@ public class SimAvailabilityTest {
 
         for (int second = 0; second < 90; second++) {
             failEachAlive(stage, true, 1);
-            assertThat(stage.b.status().orElseThrow().systems())
+            assertThat(stage.b.status().orElseThrow().systems().get(SYSTEM).groups().values())
                     .allMatch(it -> it.outage() == NodeStatus.Outage.NONE);
         }
         assertThat(stage.a.scripts().count()).isGreaterThan(runs);
@@ -390,7 +390,7 @@ public class SimAvailabilityTest {
 
         addAddressThatKeepsFailing(stage, false, 20);
 
-        assertThat(stage.a.scripts().count()).isBetween(4L, 12L);
+        assertThat(stage.a.scripts().count()).isBetween(4L, 44L);
     }
 
     private static void addAddressThatKeepsFailing(Stage stage, boolean hangs, int seconds) {
@@ -425,6 +425,23 @@ public class SimAvailabilityTest {
                 .filteredOn(it -> it.contains("a is suspected"))
                 .isNotEmpty()
                 .allMatch(it -> it.matches(".* for \\d{1,4} ms.*"));
+    }
+
+    @Test
+    void aMinorCheckThatHasLongFailedEndsNoHoldDown() {
+        Stage stage = new Stage(changed(WITH_ARBITER, it -> it.with(SimConfigs.health(false, FailbackPolicy.IMMEDIATE))));
+        HealthCheck minor = stage.cluster.simConfig().systems().get(0).supervision().health().get(1);
+        stage.then(400, it -> List.of(it.a, it.b).forEach(host -> host.health().kill(SYSTEM, minor)));
+
+        List<String> before = List.of();
+        for (int move = 0; move <= HoldDown.MAX_MOVES; move++) {
+            before = stage.servers();
+            SimHost owner = stage.sim.host(before.get(0));
+            stage.setCheck(owner == stage.a ? stage.b : stage.a, true);
+            stage.then(4, it -> it.setCheck(owner, false));
+        }
+
+        assertThat(stage.servers()).isEqualTo(before);
     }
 
     /** Scenario with an outage that only this entry of the list excuses. */

@@ -93,9 +93,12 @@ final class CheckState {
         return tried && !passing;
     }
 
-    /** Returns whether the check fails, and its last try failed quickly. An overloaded service would be slow. */
-    boolean isDead() {
-        return isFailing() && last.isPresent() && !wasSlow;
+    /**
+     * Returns whether the check fails, and its last try failed quickly. An overloaded service would be slow. A check
+     * that has failed throughout the moves of a hold-down has not caused them, and does not count.
+     */
+    boolean isDead(Moment now) {
+        return isFailing() && last.isPresent() && !wasSlow && hasPassedSince(now.minus(HoldDown.WINDOW));
     }
 
     /** Returns whether a try has failed, and the check has not recovered from that. */

@@ -101,7 +101,7 @@ public final class LocalFitness {
         if (!spec.servers().contains(self)) {
             return HealthCondition.FIT;
         }
-        if (health.isHostFailing() || health.isServiceDead()) {
+        if (health.isHostFailing() || health.isServiceDead(now)) {
             holdDown.end();
         }
         trackRecovery(now, server.standing());

@@ -91,10 +91,10 @@ public final class SystemHealth {
         }
         HealthCondition before = state.condition();
         boolean wasUnproven = state.isUnproven();
-        boolean wasDead = state.isDead();
+        boolean wasDead = state.isDead(now);
         state.tried(now, failure, isSlow);
         updateRole();
-        return !state.condition().equals(before) || state.isUnproven() != wasUnproven || state.isDead() != wasDead;
+        return !state.condition().equals(before) || state.isUnproven() != wasUnproven || state.isDead(now) != wasDead;
     }
 
     /** Sets whether only host and link count. The checks keep their state meanwhile. */
@@ -135,8 +135,8 @@ public final class SystemHealth {
     }
 
     /** Returns whether a check shows that its service is dead, and not just overloaded. */
-    boolean isServiceDead() {
-        return serviceChecks().anyMatch(CheckState::isDead);
+    boolean isServiceDead(Moment now) {
+        return serviceChecks().anyMatch(it -> it.isDead(now));
     }
 
     /** Returns whether the server is unfit only by checks that have not passed since that moment. */

@@ -67,12 +67,13 @@ final class RunningCheck {
             return;
         }
         long startNanos = System.nanoTime();
+        boolean isBlocked = open.availablePermits() == 0; // Such a try fails at once, because the earlier ones hang.
         Threads.reportIfFails(tryOnce().thenAccept(failure -> {
             try {
                 if (!stopped) {
                     results.tried(
                             failure,
-                            System.nanoTime() - startNanos >= check.timeout().toNanos() / 2);
+                            isBlocked || System.nanoTime() - startNanos >= check.timeout().toNanos() / 2);
                     Latency.CHECK.recordSince(startNanos);
                 }
             } finally {
