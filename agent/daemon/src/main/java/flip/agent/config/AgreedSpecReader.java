@@ -14,15 +14,16 @@ import java.util.Optional;
  * Reads the cluster's part of a configuration, as it is for one server: a text that a quorum agreed on, or that another
  * server proposes. This server may be missing in it.
  *
- * @param self server whose overrides apply
+ * @param self server whose overrides apply; empty for none
  */
-public record AgreedSpecReader(ServerId self) implements ClusterSpecReader {
-    /** An id for reading a configuration without the overrides of a particular server. */
-    public static final ServerId ANY_SERVER = new ServerId("nobody");
+public record AgreedSpecReader(Optional<ServerId> self) implements ClusterSpecReader {
+    public AgreedSpecReader(ServerId self) {
+        this(Optional.of(self));
+    }
 
     /** Returns a reader for a caller that needs only what all servers share. */
     public static AgreedSpecReader forAnyServer() {
-        return new AgreedSpecReader(ANY_SERVER);
+        return new AgreedSpecReader(Optional.empty());
     }
 
     @Override

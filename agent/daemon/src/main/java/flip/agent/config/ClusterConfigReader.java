@@ -30,7 +30,7 @@ final class ClusterConfigReader {
     }
 
     /** Reads the cluster spec. Empty when there is an error, which is then in the problems. */
-    Optional<ClusterSpec> clusterSpec(ImmutableList<ServerEntry> servers, ServerId self) {
+    Optional<ClusterSpec> clusterSpec(ImmutableList<ServerEntry> servers, Optional<ServerId> self) {
         Problems problems = file.problems();
         Optional<Timing> timing = TimingReader.read(file);
         Optional<Long> version = file.integer("version", 0, ClusterConfig.MAX_VERSION);
@@ -70,7 +70,7 @@ final class ClusterConfigReader {
     }
 
     /** The same for a new configuration, with the checks that an agreed one has passed. */
-    Optional<ClusterSpec> checkedClusterSpec(ImmutableList<ServerEntry> servers, ServerId self) {
+    Optional<ClusterSpec> checkedClusterSpec(ImmutableList<ServerEntry> servers, Optional<ServerId> self) {
         Optional<ClusterSpec> clusterSpec = clusterSpec(servers, self);
         AddressSystems addresses = new AddressSystems(file, servers);
         addresses.check();

@@ -146,8 +146,7 @@ public final class ConfigurationFile {
         ClusterConfigReader cluster = new ClusterConfigReader(file);
         ImmutableList<ServerEntry> entries = cluster.servers();
         List<Server> servers = entries.stream().map(ServerEntry::server).toList();
-        ServerId self =
-                LocalIdReader.read(new LocalIdSource.Anyone(), servers, file).orElse(AgreedSpecReader.ANY_SERVER);
+        Optional<ServerId> self = LocalIdReader.read(new LocalIdSource.Anyone(), servers, file);
         Optional<ClusterSpec> clusterSpec = cluster.checkedClusterSpec(entries, self);
         own.http().ifPresent(it -> it.checkPort(file, servers));
         if (clusterSpec.isPresent() && !HostSecurityCheck.isTrial(servers, own.bind())) {
@@ -244,10 +243,8 @@ public final class ConfigurationFile {
         ImmutableList<ServerEntry> entries = cluster.servers();
         List<Server> servers = entries.stream().map(ServerEntry::server).toList();
         Optional<ServerId> found = LocalIdReader.read(source, servers, file);
-        // Without an id, the cluster spec is read for any server, so that all its errors are
-        // reported.
-        ServerId self = found.orElse(
-                servers.isEmpty() ? AgreedSpecReader.ANY_SERVER : servers.get(0).id());
+        // Without an id, the cluster spec is read for the first server, so that all its errors are reported.
+        Optional<ServerId> self = found.or(() -> servers.stream().map(Server::id).findFirst());
         Optional<ClusterSpec> clusterSpec = cluster.checkedClusterSpec(entries, self);
         own.http().ifPresent(it -> it.checkPort(file, servers));
         if (problems.hasErrors()
@@ -256,7 +253,7 @@ public final class ConfigurationFile {
                 || own.keys().isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(settings(file, own, path, self, clusterSpec.get(), List.of()));
+        return Optional.of(settings(file, own, path, found.get(), clusterSpec.get(), List.of()));
     }
 
     /**

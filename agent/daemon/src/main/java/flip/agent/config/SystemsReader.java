@@ -55,10 +55,10 @@ final class SystemsReader {
     private final JsonFields cluster;
     private final Problems problems;
     private final ImmutableList<ServerEntry> servers;
-    private final ServerId self;
+    private final Optional<ServerId> self;
     private final ScriptConfigs configs;
 
-    SystemsReader(JsonFields cluster, ImmutableList<ServerEntry> servers, ServerId self) {
+    SystemsReader(JsonFields cluster, ImmutableList<ServerEntry> servers, Optional<ServerId> self) {
         this.cluster = cluster;
         this.problems = cluster.problems();
         this.servers = servers;
@@ -122,7 +122,7 @@ final class SystemsReader {
                 .reduce(CanonicalJson::merged)
                 .orElseThrow();
         Json.ObjectNode config = servers.stream()
-                .filter(entry -> entry.id().equals(self))
+                .filter(entry -> self.equals(Optional.of(entry.id())))
                 .map(entry -> CanonicalJson.merged(common, entry.overrides().object(name)))
                 .findFirst()
                 .orElse(common);

@@ -226,7 +226,7 @@ final class NoticePublisher {
         return notice instanceof Notice.Accepted || notice instanceof Notice.ProposalEnded;
     }
 
-    /** Of all votes on conditions, only one on a new "unfit" is worth a line. */
+    /** Returns whether a change sets conditions, and makes no server unfit. These are too frequent for the log. */
     private boolean isBookkeeping(Change change) {
         return change instanceof Change.SetConditions set
                 && unfitSystems(set).stream().allMatch(it -> lastView.fitness(set.server(), it) == Fitness.UNFIT);

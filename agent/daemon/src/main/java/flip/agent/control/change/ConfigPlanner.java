@@ -1,5 +1,6 @@
 package flip.agent.control.change;
 
+import java.util.ArrayList;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Lists;
 import com.google.common.collect.MultimapBuilder;
@@ -113,18 +114,19 @@ public final class ConfigPlanner {
      */
     private static Set<Risk> risks(ClusterSpec inForce, ClusterSpec next) {
         Set<Risk> risks = new LinkedHashSet<>(Risk.between(inForce, next));
-        Set<ServerId> readers = new TreeSet<>();
+        Set<ServerId> servers = new TreeSet<>();
         for (ClusterSpec spec : List.of(inForce, next)) {
             String text = spec.configuration().text();
             if (text.contains("kernel_lease")) {
-                new ConfigEdit(text).serversWithConfig("kernel_lease").forEach(it -> readers.add(new ServerId(it)));
+                new ConfigEdit(text).serversWithConfig("kernel_lease").forEach(it -> servers.add(new ServerId(it)));
             }
         }
+        List<AgreedSpecReader> readers = new ArrayList<>();
+        servers.forEach(it -> readers.add(new AgreedSpecReader(it)));
         if (!readers.isEmpty()) {
-            readers.add(AgreedSpecReader.ANY_SERVER);
+            readers.add(AgreedSpecReader.forAnyServer());
         }
-        for (ServerId server : readers) {
-            AgreedSpecReader reader = new AgreedSpecReader(server);
+        for (AgreedSpecReader reader : readers) {
             risks.addAll(Risk.between(
                     reader.read(inForce.configuration().text()),
                     reader.read(next.configuration().text())));

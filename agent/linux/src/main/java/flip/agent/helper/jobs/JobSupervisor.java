@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A second thread launches the jobs, so a slow start delays no end.
  */
 public final class JobSupervisor {
-    /** Of linux/prctl.h. */
+    /** Option of prctl(2) that makes this process the parent of its orphaned descendants, from linux/prctl.h. */
     private static final int PR_SET_CHILD_SUBREAPER = 36;
 
     /** Time between two searches for the processes of an ending job. */
