@@ -74,7 +74,7 @@ final class Priorities {
         boolean isLower = first.startsAsMaster() || first.priority() > VrrpGroup.DEFAULT_PRIORITY;
         int guess = first.priority() + (isLower ? -1 : 1) * routers.indexOf(group);
         to.note(
-                Rank.INFO,
+                isObvious ? Rank.INFO : Rank.ACTION,
                 group.name(),
                 "the priority of %s is a guess, %d, which puts it %s %s; give its file too, or add --priority %s:%s=NUMBER"
                         .formatted(

@@ -367,7 +367,8 @@ class KeepalivedImportTest {
 
         assertThat(result.output()).doesNotContain("left out");
         assertThat(result.json()).contains("prefer:[" + order + "]");
-        assertThat(result.exitCode()).isZero();
+        // Without a master, the order is a mere guess.
+        assertThat(result.exitCode()).isEqualTo(second.equals("MASTER") ? 0 : 2);
     }
 
     @Test
@@ -429,7 +430,8 @@ class KeepalivedImportTest {
 
         Result guessed = run(file);
         assertThat(guessed.json()).contains("prefer:[h1,h2]", "failback:manual");
-        assertOnlyInforms(guessed, "--priority h2:web=NUMBER");
+        assertThat(guessed.output()).containsSubsequence("To do", "--priority h2:web=NUMBER");
+        assertThat(guessed.exitCode()).isEqualTo(2);
         assertThat(run(file, "--priority=h2:web=200").json()).contains("prefer:[h2,h1]");
         assertThat(run(file, "--priority=h9=200").exitCode()).isOne();
 
