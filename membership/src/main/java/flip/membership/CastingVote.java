@@ -222,11 +222,14 @@ final class CastingVote {
 
     /**
      * W2: returns whether only this voter can still write. The gateway cannot decide that case, because the peer
-     * answers for its addresses. The peer's lease then needs this server's grant, as after any claim.
-     * A peer that has the casting vote keeps it, because it could not admit the loser of a second one (W8).
+     * answers for its addresses. The peer's lease then needs this server's grant, as after any claim. A peer that has
+     * the casting vote keeps it, because it could not admit the loser of a second one (W8).
      */
     private boolean replacesFailingDisk(Moment now) {
-        return mayClaim() && isInContact(now) && self.peerHasFlag(Header.Flag.DISK) && !self.peerHasFlag(Header.Flag.CASTING_VOTE);
+        return mayClaim()
+                && isInContact(now)
+                && self.peerHasFlag(Header.Flag.DISK)
+                && !self.peerHasFlag(Header.Flag.CASTING_VOTE);
     }
 
     /**

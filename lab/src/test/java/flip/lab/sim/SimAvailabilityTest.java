@@ -1,7 +1,5 @@
 package flip.lab.sim;
 
-import flip.systems.status.NodeStatus;
-import flip.systems.catalog.Verb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableList;
@@ -19,9 +17,11 @@ import flip.systems.catalog.FailbackPolicy;
 import flip.systems.catalog.HealthCheck;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
+import flip.systems.catalog.Verb;
 import flip.systems.election.ElectionLimits;
 import flip.systems.event.Event;
 import flip.systems.health.HoldDown;
+import flip.systems.status.NodeStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -376,7 +376,13 @@ public class SimAvailabilityTest {
 
         for (int second = 0; second < 90; second++) {
             failEachAlive(stage, true, 1);
-            assertThat(stage.b.status().orElseThrow().systems().get(SYSTEM).groups().values())
+            assertThat(stage.b
+                            .status()
+                            .orElseThrow()
+                            .systems()
+                            .get(SYSTEM)
+                            .groups()
+                            .values())
                     .allMatch(it -> it.outage() == NodeStatus.Outage.NONE);
         }
         assertThat(stage.a.scripts().count()).isGreaterThan(runs);
@@ -386,7 +392,21 @@ public class SimAvailabilityTest {
     void aNewAddressThatFailsIsNotTriedInALoop() {
         Stage stage = new Stage(changed(
                 SimFixture.simConfig(3, 2, TIMING, "x"),
-                it -> new SystemSpec(it.name(), it.kind(), it.groups(), it.servers(), it.steps(), it.policy(), it.conflict(), it.timeout(), it.retries(), it.retryDelay(), Duration.ZERO, it.handoverTimeout(), it.parallel(), it.supervision())));
+                it -> new SystemSpec(
+                        it.name(),
+                        it.kind(),
+                        it.groups(),
+                        it.servers(),
+                        it.steps(),
+                        it.policy(),
+                        it.conflict(),
+                        it.timeout(),
+                        it.retries(),
+                        it.retryDelay(),
+                        Duration.ZERO,
+                        it.handoverTimeout(),
+                        it.parallel(),
+                        it.supervision())));
 
         addAddressThatKeepsFailing(stage, false, 20);
 
@@ -429,8 +449,15 @@ public class SimAvailabilityTest {
 
     @Test
     void aMinorCheckThatHasLongFailedEndsNoHoldDown() {
-        Stage stage = new Stage(changed(WITH_ARBITER, it -> it.with(SimConfigs.health(false, FailbackPolicy.IMMEDIATE))));
-        HealthCheck minor = stage.cluster.simConfig().systems().get(0).supervision().health().get(1);
+        Stage stage =
+                new Stage(changed(WITH_ARBITER, it -> it.with(SimConfigs.health(false, FailbackPolicy.IMMEDIATE))));
+        HealthCheck minor = stage.cluster
+                .simConfig()
+                .systems()
+                .get(0)
+                .supervision()
+                .health()
+                .get(1);
         stage.then(400, it -> List.of(it.a, it.b).forEach(host -> host.health().kill(SYSTEM, minor)));
 
         List<String> before = List.of();

@@ -1,6 +1,5 @@
 package flip.systems.reconciler;
 
-import java.util.function.Predicate;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import flip.membership.MemberStatus;
@@ -28,6 +27,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -52,7 +52,10 @@ final class Acquirer {
     /** Groups of this server that are not completely held. */
     private final Map<DataGroupName, PlacedGroup> missing = new TreeMap<>();
 
-    /** Moment since which each of those groups is missing, the oldest first. A mere retry of an added datum does not count. */
+    /**
+     * Moment since which each of those groups is missing, the oldest first. A mere retry of an added datum does not
+     * count.
+     */
     private final Map<DataGroupName, Moment> missingSince = new LinkedHashMap<>();
 
     /** Missing groups that wait only for a free run. */

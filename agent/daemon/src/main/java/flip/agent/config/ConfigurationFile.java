@@ -244,7 +244,8 @@ public final class ConfigurationFile {
         List<Server> servers = entries.stream().map(ServerEntry::server).toList();
         Optional<ServerId> found = LocalIdReader.read(source, servers, file);
         // Without an id, the cluster spec is read for the first server, so that all its errors are reported.
-        Optional<ServerId> self = found.or(() -> servers.stream().map(Server::id).findFirst());
+        Optional<ServerId> self =
+                found.or(() -> servers.stream().map(Server::id).findFirst());
         Optional<ClusterSpec> clusterSpec = cluster.checkedClusterSpec(entries, self);
         own.http().ifPresent(it -> it.checkPort(file, servers));
         if (problems.hasErrors()

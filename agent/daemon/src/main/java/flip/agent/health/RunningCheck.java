@@ -73,7 +73,9 @@ final class RunningCheck {
                 if (!stopped) {
                     results.tried(
                             failure,
-                            isBlocked || System.nanoTime() - startNanos >= check.timeout().toNanos() / 2);
+                            isBlocked
+                                    || System.nanoTime() - startNanos
+                                            >= check.timeout().toNanos() / 2);
                     Latency.CHECK.recordSince(startNanos);
                 }
             } finally {

@@ -1,6 +1,5 @@
 package flip.agent.control.change;
 
-import java.util.ArrayList;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Lists;
 import com.google.common.collect.MultimapBuilder;
@@ -21,6 +20,7 @@ import flip.systems.command.ConfigPolicy.Trigger;
 import flip.systems.command.ConfigPolicy.Verdict;
 import flip.systems.command.Risk;
 import flip.systems.placement.DocumentDraft;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
