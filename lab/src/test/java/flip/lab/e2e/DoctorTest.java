@@ -35,6 +35,18 @@ class DoctorTest {
                 .anyMatch(line -> line.matches("warn +voters .*lacks these voters: flip\\..*--save.*"));
     }
 
+    @Test
+    void aFileThatTheNextStartWouldIgnoreIsNamed() {
+        ClusterFile file = fixture.allUp(Timings.TOLERANT);
+        fixture.rebootWithoutAgent("flip1");
+        assertThat(doctor("flip1", "true", 0)).noneMatch(line -> line.contains("and not this file"));
+
+        file.system("ip").getAsJsonArray("data").add("192.168.0.77");
+
+        assertThat(doctor("flip1", "true", 0))
+                .anyMatch(line -> line.matches("warn +configuration .*and not this file.*data.*empty that folder.*"));
+    }
+
     private void assertReady() {
         assertThat(doctor("flip1", "true", 0))
                 .anyMatch(line -> line.matches("ok +privileges .*may change addresses"))

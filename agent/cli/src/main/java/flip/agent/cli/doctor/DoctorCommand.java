@@ -1,5 +1,7 @@
 package flip.agent.cli.doctor;
 
+import flip.systems.command.ConfigPolicy;
+import flip.agent.config.ConfigDifferences;
 import com.google.common.base.Splitter;
 import com.google.gson.GsonBuilder;
 import flip.agent.api.ProblemCode;
@@ -139,7 +141,11 @@ public final class DoctorCommand implements Callable<Integer> {
         if (agent.isEmpty()) { // A running agent finds address conflicts by itself.
             findings.addAll(NeighboursCheck.findings(systems, settings));
         }
-        findings.addAll(new MembersCheck(settings, StartSettings.inForce(settings), agent).findings());
+        Settings inForce = StartSettings.inForce(settings);
+        if (agent.isEmpty()) { // A running agent reports the difference by itself.
+            drift(settings, inForce).ifPresent(findings::add);
+        }
+        findings.addAll(new MembersCheck(settings, inForce, agent).findings());
         findings.addAll(StoreCheck.ofFile(server.config(), settings));
         findings.addAll(StoreNameCheck.OF_THIS_HOST.findings(settings));
         agent.ifPresent(report -> findings.addAll(StoreCheck.ofAgent(report)));
@@ -152,6 +158,21 @@ public final class DoctorCommand implements Callable<Integer> {
                 .finding());
         findings.addAll(new ServiceCheck(agent, SandboxCheck.of(settings)).findings());
         return findings;
+    }
+
+    /** Finds the differences between the file and the configuration that an earlier run has left. */
+    private static Optional<Finding> drift(Settings file, Settings inForce) {
+        List<String> differences = ConfigDifferences.paths(
+                inForce.clusterSpec().configuration().text(),
+                file.clusterSpec().configuration().text());
+        if (differences.isEmpty() || ConfigPolicy.isNewer(file.clusterSpec(), inForce.clusterSpec())) {
+            return Optional.empty();
+        }
+        return Optional.of(Finding.warn(
+                "configuration",
+                "the agent will run the configuration in %s, and not this file. They differ: %s"
+                        .formatted(file.dataDir(), ConfigDifferences.sentence(differences)),
+                "to run this file, use `flip apply` after the start. To begin a new cluster, empty that folder on all servers"));
     }
 
     private static boolean usesOurTools(SystemSpec spec) {
