@@ -85,6 +85,9 @@ class WitnessGuideTest {
         for (SystemdHost host : pair) {
             host.run("! pgrep keepalived; systemctl show -p After flip | grep -F haproxy.service");
         }
+        assertThat(first.run("systemctl enable keepalived; flip doctor --json; systemctl disable keepalived"))
+                .contains("also manages 10.0.0.50");
+        assertThat(first.run("flip doctor --json")).doesNotContain("also manages");
         assertThat(nas.run("grep -c '^To: ops@example.com' /run/mail")).isEqualTo("2");
 
         maintenance(first).follow("Patch and reboot");

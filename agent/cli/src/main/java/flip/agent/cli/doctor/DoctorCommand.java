@@ -1,7 +1,5 @@
 package flip.agent.cli.doctor;
 
-import flip.systems.command.ConfigPolicy;
-import flip.agent.config.ConfigDifferences;
 import com.google.common.base.Splitter;
 import com.google.gson.GsonBuilder;
 import flip.agent.api.ProblemCode;
@@ -13,6 +11,7 @@ import flip.agent.cli.common.ServerOptions;
 import flip.agent.cli.common.Terminal;
 import flip.agent.cli.common.TextColors;
 import flip.agent.cli.doctor.Finding.Level;
+import flip.agent.config.ConfigDifferences;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
 import flip.agent.config.Settings;
@@ -22,6 +21,7 @@ import flip.agent.control.file.StartSettings;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
+import flip.systems.command.ConfigPolicy;
 import java.io.PrintWriter;
 import java.net.SocketException;
 import java.nio.file.Files;
@@ -140,6 +140,8 @@ public final class DoctorCommand implements Callable<Integer> {
         findings.addAll(KernelCheck.findings(systems, settings.self()));
         if (agent.isEmpty()) { // A running agent finds address conflicts by itself.
             findings.addAll(NeighboursCheck.findings(systems, settings));
+        } else {
+            findings.addAll(KeepalivedCheck.findings(systems));
         }
         Settings inForce = StartSettings.inForce(settings);
         if (agent.isEmpty()) { // A running agent reports the difference by itself.
@@ -168,11 +170,12 @@ public final class DoctorCommand implements Callable<Integer> {
         if (differences.isEmpty() || ConfigPolicy.isNewer(file.clusterSpec(), inForce.clusterSpec())) {
             return Optional.empty();
         }
-        return Optional.of(Finding.warn(
-                "configuration",
-                "the agent will run the configuration in %s, and not this file. They differ: %s"
-                        .formatted(file.dataDir(), ConfigDifferences.sentence(differences)),
-                "to run this file, use `flip apply` after the start. To begin a new cluster, empty that folder on all servers"));
+        return Optional.of(
+                Finding.warn(
+                        "configuration",
+                        "the agent will run the configuration in %s, and not this file. They differ: %s"
+                                .formatted(file.dataDir(), ConfigDifferences.sentence(differences)),
+                        "to run this file, use `flip apply` after the start. To begin a new cluster, empty that folder on all servers"));
     }
 
     private static boolean usesOurTools(SystemSpec spec) {
