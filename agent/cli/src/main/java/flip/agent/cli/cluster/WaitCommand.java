@@ -9,6 +9,7 @@ import flip.agent.api.Readiness;
 import flip.agent.api.Selection;
 import flip.agent.api.StatusReport;
 import flip.agent.api.StatusReport.DatumReport;
+import flip.agent.api.WitnessReport;
 import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.config.Durations;
@@ -48,7 +49,7 @@ final class WaitCommand implements Callable<Integer> {
     /** A condition, and the present state in words. */
     private record State(boolean met, String text) {}
 
-    @Option(names = "--healthy", description = "Until `flip status` says healthy.")
+    @Option(names = "--healthy", description = "Until `flip status` says healthy, and the test of a witness has ended.")
     private boolean healthy;
 
     @Option(
@@ -113,13 +114,7 @@ final class WaitCommand implements Callable<Integer> {
     private State check(StatusReport report) throws CliException {
         List<State> states = new ArrayList<>();
         if (healthy) {
-            String why = report.problems().stream()
-                    .findFirst()
-                    .map(it -> ": " + it.message())
-                    .orElse("");
-            states.add(new State(
-                    report.health() == StatusReport.Health.HEALTHY,
-                    "the cluster is " + Ascii.toLowerCase(report.health().name()) + why));
+            states.add(health(report));
         }
         if (ready) {
             states.add(Readiness.obstacle(report)
@@ -133,6 +128,21 @@ final class WaitCommand implements Callable<Integer> {
                 .filter(it -> !it.met())
                 .findFirst()
                 .orElse(new State(true, String.join("; ", Lists.transform(states, State::text))));
+    }
+
+    private static State health(StatusReport report) {
+        boolean isHealthy = report.health() == StatusReport.Health.HEALTHY;
+        WitnessReport witness = report.witness();
+        // The status reports a witness that a server cannot use only after several tries.
+        if (isHealthy && witness != null && witness.state().equals(WitnessReport.UNTESTED)) {
+            return new State(false, "the test of the witness has not ended on both servers");
+        }
+        String why = report.problems().stream()
+                .findFirst()
+                .map(it -> ": " + it.message())
+                .orElse("");
+        return new State(
+                isHealthy, "the cluster is " + Ascii.toLowerCase(report.health().name()) + why);
     }
 
     private static State owner(StatusReport report, String name, String server) throws CliException {
