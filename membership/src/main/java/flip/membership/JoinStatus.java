@@ -80,8 +80,7 @@ final class JoinStatus {
         String formed = founders(id -> isInCluster(now, id));
         if (!formed.isEmpty()) {
             return Optional.of(formed
-                    + " belongs to a cluster already; this server is let in by a quorum of that, or its"
-                    + " promise file is one of an older cluster");
+                    + " belongs to a cluster already, whose quorum must let this server in: run `flip status` there");
         }
         Optional<ServerId> running = self.otherClusterMember(now);
         if (running.isPresent()) {

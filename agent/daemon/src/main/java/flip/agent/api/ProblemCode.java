@@ -91,7 +91,9 @@ public enum ProblemCode {
             "Take the address out of this host's network configuration, and stop other programs that manage it."),
     ADDRESS_REMOVED(Severity.ERROR, "Tell the network manager to leave the address alone."),
     ADDRESS_UNROUTABLE(Severity.ERROR, "Give the interface an address of its own, or set `prefix`."),
-    ADDRESS_IN_USE(Severity.NOTICE, "Start the other agents, and stop whatever has managed the address so far."),
+    ADDRESS_IN_USE(
+            Severity.NOTICE,
+            "Start the other agents. Stop the program that has managed the address only after `flip wait --healthy`."),
     LISTEN_ADDRESS_LOST(
             Severity.ERROR, "Restore the address, or put the new `ip` in force with `flip apply` on another server."),
     NO_CARRIER(Severity.ERROR, "Check the cable and the switch port."),

@@ -89,7 +89,8 @@ public final class ConfigurationFile {
             return text.startsWith("\ufeff") ? text.substring(1) : text;
         } catch (NoSuchFileException e) {
             throw new UnreadableFileException(
-                    "there is no such file", "Correct its path, or write the file with `flip init`.");
+                    "there is no such file",
+                    "Correct its path, copy it from another server, or write the file with `flip init`.");
         } catch (AccessDeniedException e) {
             throw new UnreadableFileException(
                     "user " + System.getProperty("user.name") + " is not permitted to read the file",

@@ -162,7 +162,7 @@ class ConfigurationFileTest {
 
         assertThat(read(folder.resolve("nowhere.json")))
                 .endsWith(
-                        "nowhere.json: error: $: there is no such file (Correct its path, or write the file with `flip init`.)");
+                        "nowhere.json: error: $: there is no such file (Correct its path, copy it from another server, or write the file with `flip init`.)");
         assertThat(read(binary)).contains("the file is not UTF-8 text");
         assertThat(read(large)).contains("the file has more than 4194304 bytes");
         assertThat(read(folder)).contains("this is a folder, not a file (Name the file in it");

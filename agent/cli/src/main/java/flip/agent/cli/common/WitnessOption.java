@@ -55,7 +55,7 @@ public final class WitnessOption {
     /** What the operator must do or know with this witness, as a sentence; empty for {@link Witness#NONE}. */
     public static String advice(Witness witness) {
         if (witness instanceof Witness.Store store) {
-            return "On both servers, name the store in /etc/flip/%s.conf (docs/guides/witness.md)."
+            return "Both servers need /etc/flip/%s.conf, which names the store (docs/guides/witness.md)."
                     .formatted(store.program().get(0));
         }
         return witness instanceof Witness.Gateway ? Guarantees.GATEWAY_PROMISE : "";

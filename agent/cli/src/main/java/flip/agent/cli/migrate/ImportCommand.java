@@ -144,7 +144,7 @@ public final class ImportCommand implements Callable<Integer> {
             out.printf("%n%s:%n", rank.heading());
             notes.forEach(note -> out.println(Terminal.wrapped("  " + note, columns)));
         });
-        out.printf("%nCopy the file to each server, and run `flip validate` there.%n");
+        out.printf("%nCopy the file to each server, and run `flip doctor` there.%n");
         if (script.isPresent()) {
             out.printf(
                     "Copy %s too, into /etc/flip/scripts of each router. It calls the notify scripts.%n",
