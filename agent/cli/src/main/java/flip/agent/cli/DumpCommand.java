@@ -5,6 +5,7 @@ import flip.agent.cli.common.AdminClient;
 import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.dump.PrivateFile;
+import flip.agent.os.IoErrors;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.FileAlreadyExistsException;
@@ -59,7 +60,7 @@ final class DumpCommand implements Callable<Integer> {
         } catch (FileAlreadyExistsException e) {
             throw new CliException(ExitCode.FAILED, file + " is there already: name another file with -o");
         } catch (IOException e) {
-            throw new CliException(ExitCode.FAILED, file + " cannot be written: " + e);
+            throw new CliException(ExitCode.FAILED, file + " cannot be written: " + IoErrors.reason(e));
         }
         spec.commandLine().getOut().println(json ? ApiJson.write(Map.of("file", file.toString())) : file);
         return 0;

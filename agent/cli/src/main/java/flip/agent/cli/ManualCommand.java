@@ -3,6 +3,7 @@ package flip.agent.cli;
 import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.os.FlipVersion;
+import flip.agent.os.IoErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +37,7 @@ final class ManualCommand implements Callable<Integer> {
             Files.writeString(completions.resolve(flip.getCommandName()), BashCompletion.of(flip));
             writePages(flip, Files.createDirectories(folder.resolve("man/man1")));
         } catch (IOException e) {
-            throw new CliException(ExitCode.FAILED, "the manual cannot be written: " + e);
+            throw new CliException(ExitCode.FAILED, "the manual cannot be written: " + IoErrors.reason(e));
         }
         return 0;
     }

@@ -12,6 +12,7 @@ import flip.agent.disk.AgentPaths;
 import flip.agent.disk.DataDir;
 import flip.agent.disk.DataDirException;
 import flip.agent.driver.DriverRegistry;
+import flip.agent.os.IoErrors;
 import flip.agent.os.TextSanitizer;
 import flip.agent.script.ProgramAllowlist;
 import flip.agent.script.ScriptResolver;
@@ -84,7 +85,9 @@ final class ReleaseCommand implements Callable<Integer> {
         try {
             return AgentPaths.find(DefaultPaths.notesDir(server.config()), server.config());
         } catch (IOException e) {
-            spec.commandLine().getErr().println("flip: cannot read with which data_dir the agent started: " + e);
+            spec.commandLine()
+                    .getErr()
+                    .println("flip: cannot read with which data_dir the agent started: " + IoErrors.reason(e));
             return List.of();
         }
     }

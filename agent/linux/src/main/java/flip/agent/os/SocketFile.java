@@ -7,7 +7,6 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -58,7 +57,7 @@ public final class SocketFile {
                 Files.delete(FileAccess.folderOf(privatePath));
             }
         } catch (IOException e) {
-            throw new IOException(reason(e), e);
+            throw new IOException(IoErrors.reason(e), e);
         }
     }
 
@@ -181,19 +180,5 @@ public final class SocketFile {
             throw new IOException("another agent uses it");
         }
         Files.deleteIfExists(socket);
-    }
-
-    private static String reason(IOException e) {
-        String text = String.valueOf(e.getMessage());
-        if (e instanceof FileSystemException file && file.getReason() != null) {
-            return file.getFile() + ": " + file.getReason();
-        }
-        if (e instanceof FileAlreadyExistsException) {
-            return text + " is a file, not a folder";
-        }
-        if (e instanceof java.nio.file.AccessDeniedException) {
-            return text + ": permission denied";
-        }
-        return text;
     }
 }

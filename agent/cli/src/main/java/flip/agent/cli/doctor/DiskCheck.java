@@ -1,5 +1,6 @@
 package flip.agent.cli.doctor;
 
+import flip.agent.os.IoErrors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -51,7 +52,7 @@ final class DiskCheck {
             }
             return Finding.fail(
                     "data_dir",
-                    "cannot write in " + dataDir + ": " + e,
+                    "cannot write in " + dataDir + ": " + IoErrors.reason(e),
                     "let the agent's user write there, and check the disk");
         }
     }

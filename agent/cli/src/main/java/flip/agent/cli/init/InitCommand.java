@@ -16,6 +16,7 @@ import flip.agent.config.SharedSecrets;
 import flip.agent.config.json.Problem;
 import flip.agent.os.FileAccess;
 import flip.agent.os.FlipVersion;
+import flip.agent.os.IoErrors;
 import flip.agent.os.IpAddress;
 import flip.membership.protocol.Witness;
 import java.io.BufferedReader;
@@ -168,7 +169,8 @@ public final class InitCommand implements Callable<Integer> {
         } catch (IOException e) {
             throw new CliException(
                     ExitCode.FAILED,
-                    target + " cannot be written: " + e + ": do this as root, or name another file with -o");
+                    target + " cannot be written: " + IoErrors.reason(e)
+                            + ": do this as root, or name another file with -o");
         }
         PrintWriter out = spec.commandLine().getOut();
         out.println(target + " is written.");

@@ -9,6 +9,7 @@ import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.json.Problem;
 import flip.agent.dump.PrivateFile;
+import flip.agent.os.IoErrors;
 import flip.agent.os.TextSanitizer;
 import flip.membership.protocol.Witness;
 import java.io.IOException;
@@ -195,7 +196,7 @@ public final class ImportCommand implements Callable<Integer> {
             priorities.verify();
             return translation;
         } catch (IOException e) {
-            throw failed(file + " cannot be read: " + e);
+            throw failed(file + " cannot be read: " + IoErrors.reason(e));
         } catch (IllegalArgumentException e) {
             throw failed((source == Source.VIPPY ? Joiner.on(" or ").join(paths) + ": " : "") + e.getMessage());
         }
@@ -211,7 +212,8 @@ public final class ImportCommand implements Callable<Integer> {
         } catch (FileAlreadyExistsException e) {
             throw failed(e.getFile() + " is there already: remove it, or name another file with -o");
         } catch (IOException e) {
-            throw failed(target + " cannot be written: " + e + ": do this as root, or name another file with -o");
+            throw failed(target + " cannot be written: " + IoErrors.reason(e)
+                    + ": do this as root, or name another file with -o");
         }
     }
 

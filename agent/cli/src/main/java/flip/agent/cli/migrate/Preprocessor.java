@@ -1,5 +1,6 @@
 package flip.agent.cli.migrate;
 
+import flip.agent.os.IoErrors;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -88,7 +89,7 @@ final class Preprocessor {
                 expand(new Line(file, count - rest.size() + 1, nextLine(rest)), depth);
             }
         } catch (IOException e) {
-            throw new IllegalArgumentException(file + " cannot be read: " + e, e);
+            throw new IllegalArgumentException(file + " cannot be read: " + IoErrors.reason(e), e);
         }
     }
 
