@@ -35,6 +35,10 @@ public enum KnownOutage {
             Kind.FAULT,
             "The disk of a server hangs, and its agent still answers",
             "What must move to or from it waits for 10 s, and in a pair for up to 30 s"),
+    RELEASE_FAILS_AFTER_FENCE(
+            Kind.FAULT,
+            "A down script of a system with a fence still fails after that fence, and no other server can serve",
+            "The server takes nothing else either, because its return would cancel a fence that is due"),
     ONE_WAY_LINKS(
             Kind.FAULT,
             "A server hears only one voter, and only another one hears it",

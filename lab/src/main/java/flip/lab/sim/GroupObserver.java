@@ -258,6 +258,14 @@ final class GroupObserver {
                                     .toNanos();
         }
 
+        private boolean isStuckAfterFence(SimHost host) {
+            return host.mayBeInStartSweep()
+                    && host.scripts().stuckData().stream()
+                            .map(it -> quorum.document().systems().get(it.system()))
+                            .anyMatch(
+                                    it -> it != null && it.supervision().fence().isPresent());
+        }
+
         private boolean isHeldDown(SimHost holder) {
             return holder.health().failsCheck(spec)
                     && !holder.health().hasDeadService(spec)
@@ -286,7 +294,9 @@ final class GroupObserver {
             if (!Collections.disjoint(stuck, data)) {
                 return Optional.of(KnownOutage.RELEASE_FAILS);
             }
-
+            if (!best.isEmpty() && best.stream().allMatch(this::isStuckAfterFence)) {
+                return Optional.of(KnownOutage.RELEASE_FAILS_AFTER_FENCE);
+            }
             if (awaited().stream().map(cluster::host).anyMatch(this::isAwaitedForItsDisk)) {
                 return Optional.of(KnownOutage.DISK_HANGS);
             }

@@ -538,7 +538,19 @@ public class SimAvailabilityTest {
                         () -> new Stage(pairWithNonVoter())
                                 .then(5, it -> it.cluster.cut(it.a.id(), it.b.id(), true))
                                 .then(30, it -> it.setCheck(it.a, false))),
+                new StoredCase(KnownOutage.RELEASE_FAILS_AFTER_FENCE, 25, SimAvailabilityTest::releaseFailsAfterAFence),
                 new StoredCase(KnownOutage.HOLD_DOWN, 50, () -> checkFailsWhereTheAddressIs(false)));
+    }
+
+    private static Stage releaseFailsAfterAFence() {
+        return new Stage(changed(
+                        SimFixture.simConfig(3, 1, TIMING, "x", "y"),
+                        it -> SimConfigs.withFence(it, Duration.ofSeconds(5))))
+                .then(30, it -> {
+                    it.a.scripts().breakDown(it.cluster.holds().all().get(0).datumStep(), false);
+                    it.a.kill();
+                    it.a.start();
+                });
     }
 
     private static SimConfig pairWithNonVoter() {
