@@ -163,17 +163,29 @@ final class DueChanges {
             // all can agree.
             return Optional.of(wantsUp ? new Change.Up(id, latest) : new Change.Out(id, latest));
         }
+        boolean silent =
+                self.members().silentSince(member).plus(self.pingTimeout()).isBefore(now);
         if (own) {
-            return leaving(id, serverState);
+            return up && silent && isSweepingAlone(serverState)
+                    ? Optional.of(new Change.Down(id, serverState.incarnation()))
+                    : leaving(id, serverState);
         }
         if (!up) {
             return admission(now, id, serverState);
         }
-        boolean silent =
-                self.members().silentSince(member).plus(self.pingTimeout()).isBefore(now);
         return newer || silent || self.proposedDowns().has(id, serverState.incarnation())
                 ? Optional.of(new Change.Down(id, serverState.incarnation()))
                 : leaving(id, serverState);
+    }
+
+    /**
+     * Returns whether this server is in its start sweep, and is a quorum by itself. A release that fails there blocks
+     * all data until the server is voted down, and no other voter may be there to propose that.
+     */
+    private boolean isSweepingAlone(ServerState own) {
+        return local.incarnation().number() == 0
+                && local.incarnation().identity() == own.identity()
+                && self.isQuorum(self.knownView(), (voter, identity) -> voter.equals(self.id()));
     }
 
     private Optional<Change> leaving(ServerId id, ServerState serverState) {

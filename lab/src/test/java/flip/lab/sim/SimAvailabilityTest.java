@@ -325,6 +325,19 @@ public class SimAvailabilityTest {
         assertThat(stage.monitor.summary().excused()).isSubsetOf(KnownOutage.RELEASE_FAILS, KnownOutage.NO_QUORUM);
     }
 
+    @Test
+    void aReleaseThatFailsAtTheStartHoldsNoOtherAddressUpOnAServerWithTheCastingVote() {
+        Stage stage = new Stage(SimFixture.simConfig(2, 1, TIMING, "x", "y").witnessedBy(SimWitness.STORE))
+                .then(10, it -> it.b.crash())
+                .then(30, it -> {
+                    it.a.scripts().breakDown(it.cluster.holds().all().get(0).datumStep(), false);
+                    it.a.kill();
+                    it.a.start();
+                });
+
+        assertThat(stage.cluster.holds().of(new DatumName(SYSTEM, "y"))).hasSize(1);
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {600, 1600, 5000})
     void anArbiterThatKeepsStallingVotesAfterThreeStalls(int stallMillis) {
