@@ -56,6 +56,8 @@ class PackagesTest {
     void connect() {
         byName.forEach((name, host) -> host.run("hostname " + name));
         router.run("ip link add br0 up type bridge; ip address add 10.0.0.254/24 dev br0");
+        // Otherwise the gateway also answers on a port that has left the bridge, and both servers reach it.
+        router.run("sysctl net.ipv4.conf.all.arp_ignore=1");
         for (int port = 1; port <= servers.size(); port++) {
             SystemdHost host = servers.get(port - 1);
             String cable = "ip link add eth0 netns %d type veth peer name port%d netns %d";
