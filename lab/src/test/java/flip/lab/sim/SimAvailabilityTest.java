@@ -389,13 +389,8 @@ public class SimAvailabilityTest {
 
         for (int second = 0; second < 90; second++) {
             failEachAlive(stage, true, 1);
-            assertThat(stage.b
-                            .status()
-                            .orElseThrow()
-                            .systems()
-                            .get(SYSTEM)
-                            .groups()
-                            .values())
+            assertThat(stage.b.status().orElseThrow().systems().values())
+                    .flatExtracting(it -> it.groups().values())
                     .allMatch(it -> it.outage() == NodeStatus.Outage.NONE);
         }
         assertThat(stage.a.scripts().count()).isGreaterThan(runs);

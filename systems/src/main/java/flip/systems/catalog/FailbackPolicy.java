@@ -10,12 +10,20 @@ public sealed interface FailbackPolicy {
     FailbackPolicy MANUAL = new Manual();
 
     /** Data return after the server has been up and fit for the delay. */
-    record Automatic(Duration delay) implements FailbackPolicy {}
+    record Automatic(Duration delay) implements FailbackPolicy {
+        @Override
+        public boolean isManual() {
+            return false;
+        }
+    }
 
     /** Data return only on an operator's order. */
-    record Manual() implements FailbackPolicy {}
-
-    default boolean isManual() {
-        return this instanceof Manual;
+    record Manual() implements FailbackPolicy {
+        @Override
+        public boolean isManual() {
+            return true;
+        }
     }
+
+    boolean isManual();
 }
