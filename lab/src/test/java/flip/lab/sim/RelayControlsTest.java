@@ -42,7 +42,7 @@ class RelayControlsTest {
                                 said.sequenceNumber(), ping, said.clusterId(),
                                 said.generation(), said.epoch(), said.settled(),
                                 said.configVersion(),
-                                said.wants(), said.leased(), said.problems(),
+                                said.wants(), said.leased(), said.flags(),
                                 said.writeLatency(), said.releaseProgress(), said.overdueGroups(), said.version());
                             Message.Ack ack =
                                 new Message.Ack(ping, ((Message.Ack) last.body()).grant());
