@@ -8,6 +8,9 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
@@ -16,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,6 +61,32 @@ class KernelLeaseTest {
         driver.hangUp();
         assertThat(driver.exitCode()).isZero();
         assertThat(fixture.rules()).isEmpty();
+    }
+
+    /** The kernel may change the slot between two rules that one packet passes. */
+    @Test
+    void noPacketIsDroppedDuringARenewal() throws IOException {
+        DriverSession driver = fixture.driver();
+        long unused = driver.renew("ip", LONG);
+        assertThat(driver.ask(ALIVE)).isEqualTo("ok");
+        CompletableFuture<Void> renewals = CompletableFuture.runAsync(() -> {
+            for (int renewal = 0; renewal < 1000; renewal++) {
+                long ignored = driver.renew("ip", LONG);
+            }
+        });
+
+        try (DatagramSocket socket =
+                fixture.host().namespace().call(() -> new DatagramSocket(new InetSocketAddress(ADDRESS, 0)))) {
+            socket.setSoTimeout((int) DriverSession.TIMEOUT.toMillis());
+            DatagramPacket packet = new DatagramPacket(new byte[1], 1, socket.getLocalSocketAddress());
+            // After a drop, send or receive throws.
+            while (!renewals.isDone()) {
+                socket.send(packet);
+                socket.receive(packet);
+            }
+        } finally {
+            renewals.join();
+        }
     }
 
     @Test

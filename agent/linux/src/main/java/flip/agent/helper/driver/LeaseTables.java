@@ -81,10 +81,15 @@ final class LeaseTables {
                 set b$v { type ipv$v_addr; flags timeout; }
             """;
 
+    /**
+     * Asks slot A twice. A transaction may take effect between two rules. So while a renewal goes from B to A, a packet
+     * can find A not yet in force, and then B no longer.
+     */
     private static final String CHECK = """
                 chain $chain$v {
                     meta protocol @a $field @a$v return
                     meta protocol @b $field @b$v return
+                    meta protocol @a $field @a$v return
                     $drop
                 }
             """;
