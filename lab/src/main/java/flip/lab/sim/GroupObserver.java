@@ -49,6 +49,9 @@ final class GroupObserver {
     private final Map<DatumName, List<Long>> moves = new TreeMap<>();
     private final Map<String, Long> heldDownUntil = new TreeMap<>();
 
+    /** The document that was in force when the disk of each server last worked. */
+    private final Map<ServerId, ConfigVersion> writableUnder = new TreeMap<>();
+
     /** The steps that each system has ever had. An owner may go on with former ones. */
     private final Map<String, Set<List<ResourceAgent>>> stepVersions = new TreeMap<>();
 
@@ -64,6 +67,9 @@ final class GroupObserver {
         Map<String, Availability.Observation> observations = new TreeMap<>();
         Set<DatumName> stuck = new TreeSet<>();
         for (SimHost host : cluster.hosts()) {
+            if (!host.disk().isStalled()) {
+                writableUnder.put(host.id(), versionInForce());
+            }
             if (quorum.isReachable(host)) {
                 stuck.addAll(host.scripts().stuckData());
                 host.scripts()
@@ -94,6 +100,10 @@ final class GroupObserver {
      */
     Duration possibleHoldDown() {
         return moves.isEmpty() ? Duration.ZERO : HOLD_DOWN;
+    }
+
+    private ConfigVersion versionInForce() {
+        return quorum.document().configuration().configVersion();
     }
 
     /** Only the leader's server has the service of data that follow it. */
@@ -150,7 +160,7 @@ final class GroupObserver {
         Availability.Observation observe(long disturbedUntil, Duration bound) {
             trackMoves();
             if (isServed()) {
-                servedUnder.put(data.get(0), quorum.document().configuration().configVersion());
+                servedUnder.put(data.get(0), versionInForce());
             }
 
             return new Availability.Observation(
@@ -242,15 +252,17 @@ final class GroupObserver {
 
         /** Servers that must release the group first. Until it has been served under this document, any may have it. */
         private List<ServerId> awaited() {
-            return quorum.document().configuration().configVersion().equals(servedUnder.get(data.get(0)))
+            return versionInForce().equals(servedUnder.get(data.get(0)))
                     ? spec.servers()
                     : cluster.servers();
         }
 
+        /** A disk that has hung since a former document keeps its server on that one, which may give it the group. */
         private boolean isAwaitedForItsDisk(SimHost host) {
             long since = Math.max(simulation.disturbances().ofCluster(), delayedUntil());
             return host.isRunning()
                     && host.disk().isStalled()
+                    && (awaited().contains(host.id()) || !versionInForce().equals(writableUnder.get(host.id())))
                     && quorum.isReachable(host)
                     && simulation.nowNanos() - since
                             < DISK_TIMEOUT
@@ -297,7 +309,7 @@ final class GroupObserver {
             if (!best.isEmpty() && best.stream().allMatch(this::isStuckAfterFence)) {
                 return Optional.of(KnownOutage.RELEASE_FAILS_AFTER_FENCE);
             }
-            if (awaited().stream().map(cluster::host).anyMatch(this::isAwaitedForItsDisk)) {
+            if (cluster.hosts().stream().anyMatch(this::isAwaitedForItsDisk)) {
                 return Optional.of(KnownOutage.DISK_HANGS);
             }
             if (!isServed() && holders.stream().anyMatch(this::isHeldDown)) {
