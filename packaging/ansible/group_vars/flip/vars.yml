@@ -1,2 +1,2 @@
 ---
-flip_package_file: flip_1.0.0~rc2_all.deb
+flip_package_file: flip_1.0.0_all.deb

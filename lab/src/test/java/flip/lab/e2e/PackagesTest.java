@@ -239,8 +239,9 @@ class PackagesTest {
     private Guide guide(String page) throws IOException {
         return new Guide(Files.readString(Repository.root().resolve("docs/" + page)), byName)
                 .replace("--witness ssh", "--witness gateway=10.0.0.254")
-                .replace("1.0.0-rc3", NEXT_VERSION)
-                .replace("1.0.0~rc3", NEXT_VERSION.replace('-', '~'))
+                .replace("flip-1.0.1-linux", "flip-" + NEXT_VERSION + "-linux")
+                .replace("flip_1.0.1", "flip_" + NEXT_VERSION.replace('-', '~'))
+                .replace("flip-1.0.1", "flip-" + NEXT_VERSION.replace('-', '~'))
                 .replace("x86_64", Command.run("uname", "-m").strip())
                 .replace("dnf install -y", "rpm -U --nodeps")
                 .replace("dnf remove -y", "rpm -e");
