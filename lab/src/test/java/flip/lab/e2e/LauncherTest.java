@@ -103,6 +103,7 @@ class LauncherTest {
                         .code())
                 .isZero();
         assertThat(folder).isDirectoryContaining("glob:**/flip-helper-*.jsa");
+        assertThat(folder).isDirectoryContaining("glob:**/flip-[0-9]*.jsa");
 
         Outcome outcome = outcome(start(List.of(LAUNCHER.toString(), "helper"), environment));
 
