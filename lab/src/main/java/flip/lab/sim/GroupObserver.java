@@ -252,9 +252,7 @@ final class GroupObserver {
 
         /** Servers that must release the group first. Until it has been served under this document, any may have it. */
         private List<ServerId> awaited() {
-            return versionInForce().equals(servedUnder.get(data.get(0)))
-                    ? spec.servers()
-                    : cluster.servers();
+            return versionInForce().equals(servedUnder.get(data.get(0))) ? spec.servers() : cluster.servers();
         }
 
         /** A disk that has hung since a former document keeps its server on that one, which may give it the group. */
