@@ -289,7 +289,8 @@ public final class Node {
         } else if (effect instanceof Effect.ReleaseAll) {
             reconciler.releaseAll(membership.incarnation().number());
         } else if (effect instanceof Effect.Stalled) {
-            reconciler.awaitMaturity(now.plus(plan().timing().mature()));
+            // Until the first view, the plan is that of the file, which may never have been applied.
+            reconciler.awaitMaturity(now.plus(latestConfiguration().timing().mature()));
         } else if (effect instanceof Effect.Depart) {
             end(new NodeExit.Left(), world);
         } else if (effect instanceof Effect.StartAnew anew) {

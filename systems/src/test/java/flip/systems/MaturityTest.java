@@ -3,6 +3,7 @@ package flip.systems;
 import static flip.systems.Given.documented;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flip.membership.protocol.ClusterConfig;
 import flip.systems.catalog.ClusterSpec;
 import java.time.Duration;
 import java.util.List;
@@ -87,6 +88,21 @@ class MaturityTest {
     }
 
     @Test
+    void aPauseBeforeTheFirstViewTakesNothingFromAnUnappliedFile() {
+        all.testNode("flip1").dies();
+        all.testNode("flip1").held.clear();
+        all.until(() -> all.table().equals(FLIP_HAS_BOTH));
+        all.testNode("flip1").diskStalled = true;
+        all.testNode("flip1").starts(editedFile(Duration.ofHours(1)), text -> clusterSpec);
+        all.passes(Duration.ofMillis(100));
+
+        all.testNode("flip1").pauses(Duration.ofSeconds(3));
+        all.testNode("flip1").diskRecovers();
+
+        assertThat(all.until(() -> all.table().equals(ALL_UP))).isBetween(MATURE, MATURE.plusSeconds(2));
+    }
+
+    @Test
     void aSlowServerDoesNotHoldUpTheOthers() {
         for (String server : List.of("flip", "flip1", "flip2")) {
             all.testNode(server).dies();
@@ -108,6 +124,20 @@ class MaturityTest {
         start("flip1");
 
         assertThat(all.until(() -> all.table().equals(ALL_UP))).isGreaterThan(MATURE);
+    }
+
+    /** Returns a file with another {@code mature}. Its version is the same, so a start does not propose it. */
+    private ClusterSpec editedFile(Duration mature) {
+        ClusterConfig edited = Given.withMature(clusterSpec, mature).configuration();
+        return new ClusterSpec(
+                new ClusterConfig(
+                        edited.version(),
+                        edited.digest() + 1,
+                        edited.quorum(),
+                        edited.roster(),
+                        edited.timing(),
+                        "edited"),
+                clusterSpec.systems());
     }
 
     private void start(String server) {
