@@ -16,6 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiPredicate;
 
 /** Finds the changes of the view that seem due to this voter. */
 final class DueChanges {
@@ -212,13 +214,20 @@ final class DueChanges {
                 .map(it -> new Change.Admit(id, it.identity(), it.identity()));
     }
 
-    /** Returns whether a quorum says that it has a configuration. Voters without it cannot agree to it. */
+    /**
+     * Returns whether a quorum says that it has a configuration. Voters without it cannot agree to it. If it ends the
+     * generation, a quorum of the voters that stay must have it, too. They could not serve without it.
+     */
     private boolean isAgreeable(Moment now, View known, ClusterConfig configuration) {
-        return self.isQuorum(
-                known,
-                (voter, identity) -> voter.equals(self.id())
-                        || (self.members().identity(voter, identity).offers(configuration)
-                                && self.isReached(now, voter, identity)));
+        BiPredicate<ServerId, Long> hasText = (voter, identity) -> voter.equals(self.id())
+                || (self.members().identity(voter, identity).offers(configuration)
+                        && self.isReached(now, voter, identity));
+        Set<ServerId> staying = known.votersUnder(configuration);
+        long stayingWithText = staying.stream()
+                .filter(it -> hasText.test(it, known.stateOf(it).orElseThrow().identity()))
+                .count();
+        return self.isQuorum(known, hasText)
+                && (!known.endsGeneration(configuration) || stayingWithText >= configuration.quorumOf(staying.size()));
     }
 
     private void conditions(View known, List<Change> changes) {

@@ -132,6 +132,19 @@ class ProposalsTest {
         assertThat(version("a")).isEqualTo(1);
     }
 
+    /** Otherwise the only copies of the text in force would be on servers that are about to be thrown away. */
+    @Test
+    void votersAreRemovedOnlyWhenThoseThatStayHaveTheText() {
+        cluster.lose(it -> it.to().equals("a") && it.body() instanceof Message.ConfigurationOffered);
+
+        change("b", file(2, "a"));
+        assertThat(version("b")).isEqualTo(1);
+
+        cluster.heal().runFor(SECOND);
+        assertThat(cluster.get("a").view().voters()).isEqualTo(Files.ids("a"));
+        assertThat(cluster.noticesWith("CONFIRMED")).hasSize(1);
+    }
+
     @Test
     void theQuorumCanChangeAlone() {
         change("a", Files.of(2, MembershipCluster.quick(), 3, "a", "b", "c"));
