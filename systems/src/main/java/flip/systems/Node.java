@@ -602,7 +602,7 @@ public final class Node {
         return membership.members(lastStep);
     }
 
-    /** Whether each probed interface works, as far as is known. */
+    /** Probed interfaces, each with true if it works, as far as is known. */
     public ImmutableMap<String, Boolean> links() {
         return reconciler.links().working();
     }
