@@ -1,11 +1,11 @@
 package flip.lab.e2e;
 
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -151,18 +151,24 @@ class AnnounceTest {
         await().atMost(10, SECONDS).until(() -> hosts.processes() == 0);
     }
 
-    @Test
-    void theAnnouncementEndsWhenTheAddressIsGone() throws IOException {
-        for (String address : EACH) {
-            assertThat(hosts.up(address, ON_V0).exitCode()).isZero();
-            assertThat(hosts.down(address, ON_V0).exitCode()).isZero();
-            hosts.neighbourKnowsElsewhere(address);
-        }
+    /** The pauses of the script last until the address is gone, so that no announcement is under way at that moment. */
+    @ParameterizedTest
+    @ValueSource(strings = {"10.0.0.9", "2001:db8::9"})
+    void theAnnouncementEndsWhenTheAddressIsGone(String address) throws IOException {
+        String record = "echo \"$@\" >>\"${0%/*}/calls\"";
+        tools.real("ip")
+                .fake("sleep", "until [ -e \"${0%/*}/released\" ]; do /bin/sleep 0.05; done")
+                .fake("arping", record)
+                .fake("ndptool", record);
+        assertThat(withTools(address).output()).isEmpty();
+        assertThat(hosts.processes()).as("the announcement in the background").isPositive();
 
-        await().atMost(2500, MILLISECONDS).until(() -> hosts.processes() == 0);
-        for (String address : EACH) {
-            assertThat(hosts.neighbourKnowsHere(address)).isFalse();
-        }
+        CommandResult down = hosts.down(address, ON_V0);
+        Files.createFile(tools.folder().resolve("released"));
+
+        assertThat(down.exitCode()).isZero();
+        await().atMost(10, SECONDS).until(() -> hosts.processes() == 0);
+        assertThat(tools.calls()).isEmpty();
     }
 
     @Test
