@@ -11,8 +11,8 @@ import flip.systems.event.StateChange;
 import java.time.Duration;
 
 /**
- * Operations of the world that a node can call. The agent and the simulator carry them out. The agent's warm-up cluster
- * only pretends to, and its dumps only record them.
+ * Operations of the world that a node can call. The agent and the simulator carry them out, and the agent's dumps
+ * record them.
  */
 public interface World {
     /** Sends a message to another server. The message may be lost. */

@@ -38,7 +38,6 @@ import flip.agent.runtime.NodeGateway;
 import flip.agent.runtime.NodeServices;
 import flip.agent.runtime.RunningNode;
 import flip.agent.runtime.ScriptAdapter;
-import flip.agent.runtime.WarmUpCluster;
 import flip.agent.runtime.WitnessTrial;
 import flip.agent.script.ProgramAllowlist;
 import flip.agent.script.ScriptRunner;
@@ -293,7 +292,6 @@ final class Agent {
                     systemd.linkSocket(admin.get().socket());
                     systemd.ready(group, adminService::status);
                     alertHook.start();
-                    WarmUpCluster.begin();
                 }
                 log.info(
                         "ready; `flip status -s {}`",

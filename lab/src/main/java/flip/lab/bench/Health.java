@@ -34,7 +34,7 @@ public final class Health {
 
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-    /** Long enough for the warm-up of the agents, which would else compete for the processors. */
+    /** Long enough for the agents to finish their start, which would otherwise compete for the processors. */
     private static final Duration SETTLE_TIME = Duration.ofSeconds(12);
 
     private Health() {}
