@@ -35,6 +35,18 @@ public enum KnownOutage {
             Kind.FAULT,
             "The disk of a server hangs, and its agent still answers",
             "What must move to or from it waits for 10 s, and in a pair for up to 30 s"),
+    DISK_HANGS_OUTSIDE_SYSTEM(
+            Kind.FAULT,
+            "The disk of a server outside the system hangs, and the next owner has missed a view since then",
+            "The next owner cannot rule out that the missed view gave the address to that server, so it waits for 10 s"),
+    FLAP_DAMPING(
+            Kind.FAULT,
+            "The owner has been degraded for more than 15 s, and each better server has just recovered from repeated failures",
+            "The degraded owner keeps the address until the flap damping of a better server ends, for up to a minute"),
+    RELEASE_BACKOFF(
+            Kind.FAULT,
+            "A down script has failed several times within a few seconds, and would succeed now",
+            "Each failure doubles the pause before the next try, up to 30 s, even if that server is the next owner"),
     RELEASE_FAILS_AFTER_FENCE(
             Kind.FAULT,
             "A down script of a system with a fence still fails after that fence, and no other server can serve",

@@ -10,10 +10,11 @@ import java.util.Locale;
 import java.util.Optional;
 
 /** Sums of many runs, in words. */
-final class Totals {
+public final class Totals {
     private Totals() {}
 
-    static String words(List<Report> reports, long realMillis) {
+    /** Returns the totals of a campaign that took so many milliseconds of real time, in several lines. */
+    public static String words(List<Report> reports, long realMillis) {
         long seconds = reports.stream().mapToLong(it -> it.elapsed().toMillis()).sum() / 1000;
         long steps = reports.stream().mapToLong(Report::steps).sum();
         long messages = reports.stream().mapToLong(Report::messages).sum();

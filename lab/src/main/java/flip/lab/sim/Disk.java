@@ -37,6 +37,11 @@ final class Disk {
     private long latencyNanos = 1_000_000;
     private int boot;
 
+    /** Epoch of the first view since which the process has been handed every view, one at a time. */
+    private long gaplessSinceEpoch;
+
+    private long writtenEpoch;
+
     Disk(Simulation simulation, RandomGenerator random, Owner owner) {
         this.simulation = simulation;
         this.random = random;
@@ -49,6 +54,16 @@ final class Disk {
             decoded = durable.map(MessageDecoder::promise);
         }
         return decoded;
+    }
+
+    /** Epoch of the view on the disk; 0 if there is none. */
+    long epoch() {
+        return persistentState().map(it -> it.knownView().epoch()).orElse(0L);
+    }
+
+    /** Returns whether the process has missed that view or a later one, because it started later or skipped some. */
+    boolean hasMissedViewsSince(long epoch) {
+        return gaplessSinceEpoch > epoch;
     }
 
     boolean isStalled() {
@@ -95,11 +110,14 @@ final class Disk {
         List<Write> batch = writing;
         writing = List.of();
         batch.forEach(this::keep);
-        long last = batch.get(batch.size() - 1).number();
+        Write last = batch.get(batch.size() - 1);
+        long epoch = last.persistentState().knownView().epoch();
+        gaplessSinceEpoch = epoch > writtenEpoch + 1 ? epoch : gaplessSinceEpoch;
+        writtenEpoch = epoch;
         if (!waiting.isEmpty()) {
             write();
         }
-        owner.persisted(last);
+        owner.persisted(last.number());
     }
 
     private void keep(Write write) {
@@ -128,6 +146,7 @@ final class Disk {
         }
         writing = List.of();
         waiting = new ArrayList<>();
+        gaplessSinceEpoch = writtenEpoch;
     }
 
     /** Puts a state on the disk, for the next process. */

@@ -2,6 +2,8 @@ package flip.lab.sim;
 
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Table;
+import com.google.common.collect.TreeBasedTable;
 import flip.lab.check.Availability;
 import flip.lab.check.DatumStep;
 import flip.lab.check.Hold;
@@ -40,6 +42,9 @@ final class GroupObserver {
     private static final Duration HOLD_DOWN_WINDOW = Duration.ofMinutes(5);
     private static final Duration HOLD_DOWN = Duration.ofMinutes(1);
 
+    /** Time after a new failure in which an owner gives way even to a server that has flapped. */
+    private static final Duration NEW_FAILURE_TIME = Duration.ofSeconds(15);
+
     private final Cluster cluster;
     private final Simulation simulation;
     private final QuorumObserver quorum;
@@ -48,6 +53,9 @@ final class GroupObserver {
     private final Map<DatumName, ConfigVersion> servedUnder = new TreeMap<>();
     private final Map<DatumName, List<Long>> moves = new TreeMap<>();
     private final Map<String, Long> heldDownUntil = new TreeMap<>();
+
+    /** Last moment at which each server passed all checks of each system. */
+    private final Table<ServerId, String, Long> passedAt = TreeBasedTable.create();
 
     /** The document that was in force when the disk of each server last worked. */
     private final Map<ServerId, ConfigVersion> writableUnder = new TreeMap<>();
@@ -82,6 +90,11 @@ final class GroupObserver {
                     .computeIfAbsent(spec.name(), it -> new LinkedHashSet<>())
                     .add(spec.steps());
             Map<SimHost, Grade> grades = Maps.toMap(cluster.hosts(), it -> grade(it, spec));
+            grades.forEach((host, grade) -> {
+                if (grade == Grade.OK) {
+                    passedAt.put(host.id(), spec.name(), simulation.nowNanos());
+                }
+            });
             // Twice the promise: the scripts of the new owner, and those of the former one.
             Duration scripts =
                     cluster.scriptTime().multipliedBy(2L * spec.steps().size());
@@ -257,12 +270,28 @@ final class GroupObserver {
 
         /** A disk that has hung since a former document keeps its server on that one, which may give it the group. */
         private boolean isAwaitedForItsDisk(SimHost host) {
-            long since = Math.max(simulation.disturbances().ofCluster(), delayedUntil());
+            return isWithinDiskTimeout(host)
+                    && (awaited().contains(host.id()) || !versionInForce().equals(writableUnder.get(host.id())));
+        }
+
+        /**
+         * A server whose disk hangs cannot confirm that it has released the group. The next owner does without that
+         * confirmation only if it has seen every view since the last one on that disk.
+         */
+        private boolean isAwaitedAfterMissedViews(SimHost host) {
+            return isWithinDiskTimeout(host)
+                    && best.stream()
+                            .anyMatch(it ->
+                                    it.disk().hasMissedViewsSince(host.disk().epoch()));
+        }
+
+        /** Returns whether the disk of a server hangs, and the server has not had to give way yet (R20). */
+        private boolean isWithinDiskTimeout(SimHost host) {
             return host.isRunning()
                     && host.disk().isStalled()
-                    && (awaited().contains(host.id()) || !versionInForce().equals(writableUnder.get(host.id())))
                     && quorum.isReachable(host)
-                    && simulation.nowNanos() - since
+                    && simulation.nowNanos()
+                                    - Math.max(simulation.disturbances().ofCluster(), delayedUntil())
                             < DISK_TIMEOUT
                                     .plus(cluster.longestBinding().multipliedBy(2))
                                     .toNanos();
@@ -280,6 +309,22 @@ final class GroupObserver {
             return holder.health().failsCheck(spec)
                     && !holder.health().hasDeadService(spec)
                     && simulation.nowNanos() < heldDownUntil.getOrDefault(spec.name(), Disturbances.NEVER);
+        }
+
+        /** Returns whether a degraded owner keeps the group, because each better server has been flapping. */
+        private boolean isKeptByFlapDamping(SimHost holder) {
+            long degradedSince = Math.max(
+                    holder.startedAtNanos(),
+                    Objects.requireNonNullElse(passedAt.get(holder.id(), spec.name()), Disturbances.NEVER));
+            return gradeOf(holder) == Grade.DEGRADED
+                    && bestGrade == Grade.OK
+                    && simulation.nowNanos() - degradedSince > NEW_FAILURE_TIME.toNanos()
+                    && best.stream().allMatch(it -> it.health().isFlapDamped(spec.name()));
+        }
+
+        private boolean isInReleaseBackoff(SimHost host) {
+            return quorum.isReachable(host)
+                    && !Collections.disjoint(host.scripts().dataInBackoff(), data);
         }
 
         /** Counts the moves away from a server with a failed check. */
@@ -310,8 +355,20 @@ final class GroupObserver {
             if (cluster.hosts().stream().anyMatch(this::isAwaitedForItsDisk)) {
                 return Optional.of(KnownOutage.DISK_HANGS);
             }
-            if (!isServed() && holders.stream().anyMatch(this::isHeldDown)) {
+            if (isServed()) {
+                return Optional.empty();
+            }
+            if (holders.stream().anyMatch(this::isHeldDown)) {
                 return Optional.of(KnownOutage.HOLD_DOWN);
+            }
+            if (holders.stream().anyMatch(this::isKeptByFlapDamping)) {
+                return Optional.of(KnownOutage.FLAP_DAMPING);
+            }
+            if (cluster.hosts().stream().anyMatch(this::isInReleaseBackoff)) {
+                return Optional.of(KnownOutage.RELEASE_BACKOFF);
+            }
+            if (cluster.hosts().stream().anyMatch(this::isAwaitedAfterMissedViews)) {
+                return Optional.of(KnownOutage.DISK_HANGS_OUTSIDE_SYSTEM);
             }
             return Optional.empty();
         }

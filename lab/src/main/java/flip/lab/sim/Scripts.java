@@ -33,6 +33,8 @@ final class Scripts {
         CANCELLED
     }
 
+    private record Pause(long sinceNanos, long lengthNanos) {}
+
     /** One run of a script. */
     private static final class Work {
         private final Run run;
@@ -73,6 +75,9 @@ final class Scripts {
 
     /** For each thing whose last {@code down} failed: the latest moment for the next try. */
     private final TreeMap<DatumStep, Long> retryDue = new TreeMap<>();
+
+    /** For each thing whose last {@code down} failed: the pause that the failures in a row have earned. */
+    private final TreeMap<DatumStep, Pause> backoffs = new TreeMap<>();
 
     /** Moment of the last failure of each datum under this agent, in its {@code alive} or while it was held. */
     private final TreeMap<DatumName, Long> failedAt = new TreeMap<>();
@@ -184,9 +189,11 @@ final class Scripts {
                 holds.end(server, work.step());
                 failingSince.remove(work.step());
                 retryDue.remove(work.step());
+                backoffs.remove(work.step());
             } else {
                 failingSince.putIfAbsent(work.step(), simulation.nowNanos());
-                // The pause doubles, so it is no longer than all tries so far, and the first pause.
+                backOff(work.step());
+                // If no pause was cut short, the next one is no longer than all tries so far, plus the first pause.
                 long tried = simulation.nowNanos() - failingSince.getOrDefault(work.step(), 0L);
                 retryDue.put(work.step(), simulation.nowNanos() + Math.min(MAX_RETRY_NANOS, tried + FIRST_RETRY_NANOS));
                 holds.failsAt(server, work.step(), Duration.ofNanos(simulation.nowNanos()));
@@ -206,6 +213,12 @@ final class Scripts {
             case CANCELLED -> new RunOutcome.Cancelled(took);
         };
         ended.accept(new Event.RunEnded(work.run.id(), runOutcome));
+    }
+
+    private void backOff(DatumStep step) {
+        Pause previous = backoffs.get(step);
+        long length = previous == null ? FIRST_RETRY_NANOS : Math.min(MAX_RETRY_NANOS, 2 * previous.lengthNanos());
+        backoffs.put(step, new Pause(simulation.nowNanos(), length));
     }
 
     /** Ends a run early. */
@@ -262,6 +275,7 @@ final class Scripts {
         works.clear();
         failingSince.clear();
         retryDue.clear();
+        backoffs.clear();
         failedAt.clear();
     }
 
@@ -326,6 +340,20 @@ final class Scripts {
             }
         });
         return stuck;
+    }
+
+    /**
+     * Data that are in the pause after a failed {@code down}. That pause outlasts {@link #stuckData} if flip has
+     * retried early, for example after a lost lease, because those failures double it, too.
+     */
+    Set<DatumName> dataInBackoff() {
+        Set<DatumName> pausing = new TreeSet<>();
+        backoffs.forEach((step, pause) -> {
+            if (simulation.nowNanos() - pause.sinceNanos() <= pause.lengthNanos()) {
+                pausing.add(step.datum());
+            }
+        });
+        return pausing;
     }
 
     /** Moment at which the last {@code alive} began. */

@@ -3,6 +3,8 @@ package flip.lab.sim;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.TreeMultiset;
 import flip.lab.check.Violation;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.HealthCondition;
@@ -29,6 +31,9 @@ final class SimHealthChecks {
     /** Interval of all simulated checks. */
     static final Duration INTERVAL = Duration.ofMillis(400);
 
+    /** Longest time for which flap damping leaves an address on a degraded owner, by docs/internals/design.md. */
+    private static final Duration MAX_DAMPING = Duration.ofMinutes(1);
+
     /** True state of a service, the best first. */
     enum Grade {
         OK,
@@ -53,6 +58,10 @@ final class SimHealthChecks {
     private final Map<String, HealthCondition> verdicts = new TreeMap<>();
 
     private final Map<String, Long> changedAt = new TreeMap<>();
+
+    /** How often the service or interface of each system has failed or recovered since the agent started. */
+    private final Multiset<String> changes = TreeMultiset.create();
+
     private boolean hasHadVerdict;
 
     private final Map<String, Integer> failures = new TreeMap<>();
@@ -71,6 +80,7 @@ final class SimHealthChecks {
 
     /** The agent looks at the host before the node takes its first step. */
     void start() {
+        changes.clear();
         report(Maps.filterKeys(hostFindings, it -> !verdicts.containsKey(it)).values());
     }
 
@@ -261,6 +271,13 @@ final class SimHealthChecks {
                 || failsCheck(spec);
     }
 
+    /** Returns whether this host is in the pause after its latest recovery, which grows with each recovery. */
+    boolean isFlapDamped(String system) {
+        // Every other change is a recovery. The agent may have started beside a failure.
+        Duration pause = Comparators.min(flapPause((changes.count(system) + 1) / 2), MAX_DAMPING);
+        return simulation.nowNanos() < changedAtNanos(system) + pause.toNanos();
+    }
+
     /** The documented pause after so many failures. */
     private static Duration flapPause(int count) {
         return Duration.ofSeconds(count < 2 ? 0 : Math.min(600, 5L << Math.min(count - 2, 7)));
@@ -268,6 +285,7 @@ final class SimHealthChecks {
 
     /** Notes a change of the service or interface of a system, which may take so long to count. */
     void disturb(String system, Duration delay) {
+        changes.add(system);
         changedAt.merge(system, simulation.nowNanos() + delay.toNanos(), Math::max);
         simulation.disturbances().disturb(system, delay);
     }

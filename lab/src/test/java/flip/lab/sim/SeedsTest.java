@@ -2,8 +2,11 @@ package flip.lab.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Stopwatch;
 import flip.lab.check.Availability;
+import flip.lab.check.KnownOutage;
 import flip.lab.run.Search;
+import flip.lab.run.Totals;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -14,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clusters of all sizes under all faults, with elections: no invariant is violated. */
@@ -44,6 +48,24 @@ class SeedsTest {
         assertAllSizesAndFaults(reports);
     }
 
+    /** Seeds of fresh campaigns that found a wait which the checker of I21 did not know. */
+    @ParameterizedTest
+    @CsvSource({
+        "316833513631, false, RELEASE_BACKOFF",
+        "316833513942, false, FLAP_DAMPING",
+        "290553209851, true, DISK_HANGS_OUTSIDE_SYSTEM"
+    })
+    @Tag("long")
+    void aStoredSeedWaitsNoLongerThanItsKnownOutage(long seed, boolean hasStore, KnownOutage wait) {
+        Report report = Seed.run(seed, hasStore ? SWARM.withStore() : SWARM);
+
+        assertNoViolation(List.of(report), hasStore ? " --witness store" : "");
+        if (!report.availability().excused().contains(wait)) {
+            // Any change of the core may give a seed another run. SimAvailabilityTest has a scenario for each wait.
+            System.out.printf("Stale seed: %d no longer shows %s, so remove it from SeedsTest%n", seed, wait);
+        }
+    }
+
     @Test
     @Tag("long")
     @Timeout(value = 80, unit = TimeUnit.MINUTES)
@@ -67,7 +89,10 @@ class SeedsTest {
 
     private static List<Report> runFresh(Swarm swarm, int count) {
         long first = new SplittableRandom().nextLong(1L << 40);
-        return run(swarm, LongStream.range(first, first + count).parallel());
+        Stopwatch stopwatch = Stopwatch.createStarted();
+        List<Report> reports = run(swarm, LongStream.range(first, first + count).parallel());
+        System.out.println(Totals.words(reports, stopwatch.elapsed().toMillis()));
+        return reports;
     }
 
     /** An excuse that is too wide would blind the checker of I21. */

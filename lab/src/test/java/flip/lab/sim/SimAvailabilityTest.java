@@ -120,6 +120,10 @@ public class SimAvailabilityTest {
                     .scriptBehavior(
                             ScriptBehavior.good(TIMING.guard().toNanos()).withFaults(1, 0, 0));
         }
+
+        void repairScripts(SimHost host) {
+            host.scripts().scriptBehavior(ScriptBehavior.good(TIMING.guard().toNanos()));
+        }
     }
 
     private static SimConfig changed(SimConfig config, UnaryOperator<SystemSpec> change) {
@@ -547,7 +551,46 @@ public class SimAvailabilityTest {
                                 .then(5, it -> it.cluster.cut(it.a.id(), it.b.id(), true))
                                 .then(30, it -> it.setCheck(it.a, false))),
                 new StoredCase(KnownOutage.RELEASE_FAILS_AFTER_FENCE, 25, SimAvailabilityTest::releaseFailsAfterAFence),
-                new StoredCase(KnownOutage.HOLD_DOWN, 50, () -> checkFailsWhereTheAddressIs(false)));
+                new StoredCase(KnownOutage.HOLD_DOWN, 50, () -> checkFailsWhereTheAddressIs(false)),
+                new StoredCase(KnownOutage.FLAP_DAMPING, 55, SimAvailabilityTest::standbyFlapsBesideADegradedOwner),
+                new StoredCase(KnownOutage.RELEASE_BACKOFF, 15, SimAvailabilityTest::releaseFailsInQuickSuccession),
+                new StoredCase(
+                        KnownOutage.DISK_HANGS_OUTSIDE_SYSTEM, 8, SimAvailabilityTest::standbyReturnsBesideAHungDisk));
+    }
+
+    /** The standby recovers for the sixth time, when the owner has been degraded for 20 s. */
+    private static Stage standbyFlapsBesideADegradedOwner() {
+        Stage stage = new Stage(withCheck(Fitness.AVOIDED));
+        for (int left = 5; left > 0; left--) {
+            stage.then(2, it -> it.setCheck(it.b, false)).then(2, it -> it.setCheck(it.b, true));
+        }
+        return stage.then(2, it -> it.setCheck(it.b, false))
+                .then(20, it -> it.setCheck(it.a, false))
+                .then(70, it -> it.setCheck(it.b, true));
+    }
+
+    /** Each lost lease retries the broken script at once, so five failures and a pause of 16 s take only 6 s. */
+    private static Stage releaseFailsInQuickSuccession() {
+        Stage stage = new Stage(SimFixture.simConfig(3, 1, TIMING, "x"));
+        stage.breakScripts(stage.a);
+        for (int left = 4; left > 0; left--) {
+            stage.sim.part("abc", "abc", true);
+            stage.sim.run(1200);
+            stage.sim.part("abc", "abc", false);
+            stage.sim.run(400);
+        }
+        return stage.then(30, it -> it.repairScripts(it.a));
+    }
+
+    /** The server e carries no address. Its disk hangs while b is off, so b never sees the last view on that disk. */
+    private static Stage standbyReturnsBesideAHungDisk() {
+        return new Stage(SimFixture.simConfig(5, 2, TIMING, "x"))
+                .then(10, it -> it.b.crash())
+                .then(
+                        10,
+                        it -> it.sim.host("e").disk().stall(Duration.ofHours(1).toNanos()))
+                .then(1, it -> it.stop(it.a))
+                .then(30, it -> it.b.start());
     }
 
     private static Stage releaseFailsAfterAFence() {
@@ -584,7 +627,7 @@ public class SimAvailabilityTest {
         stage.breakScripts(stage.a);
         stage.cluster.offer(stage.a, withSecondAddress(WITH_ARBITER));
         stage.sim.until(() -> stage.cluster.holds().all().size() == 2);
-        stage.a.scripts().scriptBehavior(ScriptBehavior.good(TIMING.guard().toNanos()));
+        stage.repairScripts(stage.a);
     }
 
     private static SimConfig withSecondAddress(SimConfig config) {
@@ -684,6 +727,19 @@ public class SimAvailabilityTest {
                                 .then(15, it -> it.compete(it.a))
                                 .then(5, it -> it.compete(it.b))
                                 .then(30, it -> it.a.crash()))),
+                new Control(
+                        "flap damping keeps an address on a degraded owner for longer than a minute",
+                        Mutant.of(
+                                "flip.systems.health.LocalFitness", "Duration.ofMinutes(1)", "Duration.ofSeconds(66)"),
+                        () -> brokenBy(SimAvailabilityTest::standbyFlapsBesideADegradedOwner)),
+                new Control(
+                        "the pauses after a failed down are twice as long",
+                        Mutant.of("flip.systems.catalog.Backoff", "Duration.ofSeconds(1)", "Duration.ofSeconds(2)"),
+                        () -> brokenBy(SimAvailabilityTest::releaseFailsInQuickSuccession)),
+                new Control(
+                        "a server whose disk hangs gives way late",
+                        Mutant.of("flip.membership.ViewLag", "Duration.ofSeconds(10)", "Duration.ofSeconds(22)"),
+                        () -> brokenBy(SimAvailabilityTest::standbyReturnsBesideAHungDisk)),
                 new Control(
                         "an address does not follow its leader",
                         Mutant.of(
