@@ -68,6 +68,19 @@ final class ClusterExtension implements BeforeEachCallback, AfterEachCallback, A
                 hosts -> ClusterFile.documented(hosts, timings));
     }
 
+    /**
+     * The documented cluster with only its server flip, for a test in which nothing fails over; no agent runs yet. An
+     * agent costs about three seconds of processor time, which is most of what such a test costs.
+     */
+    ClusterFile singleServer() {
+        return cluster(List.of("flip"), List.of(FIRST, SECOND), hosts -> {
+            ClusterFile single = ClusterFile.bare(Timings.TOLERANT);
+            single.server(hosts.server("flip"), true);
+            single.addresses(SECOND, FIRST);
+            return single;
+        });
+    }
+
     /** Hosts of these names, with a file for them; no agent runs yet. */
     ClusterFile cluster(List<String> servers, List<String> moving, Function<Hosts, ClusterFile> write) {
         // Many addresses are asked less often, so that the client's socket has room.

@@ -22,27 +22,22 @@ class DoctorTest {
     @RegisterExtension
     private final ClusterExtension fixture = new ClusterExtension();
 
-    /** Tried again and again, because a round trip may be late on a busy machine. */
     @Test
-    void aHostOnWhichAllWorksFailsInNothingAndAFileThatLacksAVoterIsNamed() {
+    void aHostOnWhichAllWorksFailsInNothingAndAFileThatDiffersFromTheClusterIsNamed() {
         ClusterFile file = fixture.allUp(Timings.TOLERANT);
-
+        // Tried again and again, because a round trip may be late on a busy machine.
         await().atMost(TIMEOUT).untilAsserted(this::assertReady);
 
         file.server("flip").addProperty("voter", false);
-
         assertThat(doctor("flip1", "true", 0))
                 .anyMatch(line -> line.matches("warn +voters .*lacks these voters: flip\\..*--save.*"));
-    }
+        file.server("flip").remove("voter");
 
-    @Test
-    void aFileThatTheNextStartWouldIgnoreIsNamed() {
-        ClusterFile file = fixture.allUp(Timings.TOLERANT);
         fixture.rebootWithoutAgent("flip1");
         assertThat(doctor("flip1", "true", 0)).noneMatch(line -> line.contains("and not this file"));
 
+        // The next start would ignore this change.
         file.system("ip").getAsJsonArray("data").add("192.168.0.77");
-
         assertThat(doctor("flip1", "true", 0))
                 .anyMatch(line -> line.matches("warn +configuration .*and not this file.*data.*empty that folder.*"));
     }

@@ -4,12 +4,10 @@ import static flip.lab.e2e.ClusterExtension.ALL_UP;
 import static flip.lab.e2e.ClusterExtension.FIRST;
 import static flip.lab.e2e.ClusterExtension.FLIP_HAS_BOTH;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.awaitility.Awaitility.await;
 
-import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -18,48 +16,36 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** A script that misbehaves is told of in clear lines, and the addresses beside it are served. */
 @NeedsNamespaces
 class ScriptTroubleTest {
-    private static final String SYSTEM = "job";
-    private static final String DATUM = "job1";
     private static final int SCRIPT_TIMEOUT_MILLIS = 1000;
     private static final long MAX_LOG_BYTES = 4 << 20;
 
     @RegisterExtension
     private final ClusterExtension fixture = new ClusterExtension();
 
+    /** Each script has a system of its own in the same cluster, so one failover shows that none of them holds it up. */
     @Test
-    void aScriptThatFailsIsToldOfEvenOnTheArbiter() {
-        startWith("echo the disk is on fire >&2\nexit 7\n");
+    void scriptsThatFailHangFloodOrLeaveAChildAreReportedAndHoldUpNoAddress() throws IOException {
+        ClusterFile file = fixture.documented(Timings.TOLERANT);
+        addSystem(file, "failing", "echo the disk is on fire >&2\nreadlink /proc/$$/fd/1\nexit 7\n");
+        addSystem(file, "hanging", "trap '' TERM\nwhile :; do sleep 1; done\n");
+        addSystem(file, "flooding", "yes 'a very long line of output that nobody wants to read' | head -c 50000000\n");
+        addSystem(file, "forking", "sleep 600 &\necho the child has started\nexit 0\n");
 
-        assertSomebodySays(LogPatterns.scriptTrouble(SYSTEM, DATUM, "\\b7\\b"));
+        fixture.agents().startAll();
+
+        assertTroubleIsLogged("failing", "\\b7\\b");
         assertSomebodySays(Pattern.compile("the disk is on fire"));
-        fixture.awaitProblem("flip2", DATUM + " is on no server: `alive` has not succeeded");
-        assertAddressesAreServed();
-    }
-
-    /** In /tmp, a user could put a link in its place. */
-    @Test
-    void thePipeOfAScriptIsInAFolderOfRoot() {
-        assumeTrue(Files.isWritable(Path.of("/run")), "only root writes there");
-
-        startWith("readlink /proc/$$/fd/1\nexit 7\n");
-
+        fixture.awaitProblem("flip2", "failing1 is on no server: `alive` has not succeeded");
+        // In /tmp, a user could put a link in the place of the script's pipe.
         assertSomebodySays(Pattern.compile(" /run/flip-scripts-"));
-    }
+        assertTroubleIsLogged("hanging", "not over within|timed out|too long|killed");
+        assertTroubleIsLogged("flooding", "output|cut|bytes|more|alive");
+        assertSomebodySays(Pattern.compile("the child has started"));
 
-    @Test
-    void aScriptThatHangsIsEndedAndToldOf() {
-        startWith("trap '' TERM\nwhile :; do sleep 1; done\n");
-
-        assertSomebodySays(LogPatterns.scriptTrouble(SYSTEM, DATUM, "not over within|timed out|too long|killed"));
         assertAddressesAreServed();
-    }
-
-    @Test
-    void aScriptThatFloodsItsOutputIsCutShort() throws IOException {
-        startWith("yes 'a very long line of output that nobody wants to read' | head -c 50000000\n");
-
-        assertSomebodySays(LogPatterns.scriptTrouble(SYSTEM, DATUM, "output|cut|bytes|more|alive"));
-        assertAddressesAreServed();
+        await("a script is done although its child holds its output")
+                .atMost(ClusterExtension.TIMEOUT)
+                .until(() -> isAlive("flip", "forking") || isAlive("flip1", "forking"));
         for (String name : List.of("flip", "flip1")) {
             assertThat(Files.size(fixture.agents().folder().resolve(name + ".log")))
                     .as("length of the log of %s", name)
@@ -67,25 +53,23 @@ class ScriptTroubleTest {
         }
     }
 
-    @Test
-    void aScriptThatLeavesAChildHoldingItsOutputIsDoneAllTheSame() {
-        startWith("sleep 600 &\necho ready\nexit 0\n");
-
-        assertSomebodySays(Pattern.compile("ready"));
-        assertAddressesAreServed();
-        fixture.awaitStatus("flip1", status -> status.here(SYSTEM, DATUM).equals("alive"));
+    /** Adds a system whose only datum has its name with a 1. */
+    private void addSystem(ClusterFile file, String name, String alive) {
+        String up = fixture.script(name, "#!/bin/sh\n" + alive, "rwxr-xr-x");
+        file.system(name, up, "/bin/true", name + "1").addProperty("timeout", SCRIPT_TIMEOUT_MILLIS);
+        for (String server : List.of("flip", "flip1")) {
+            file.server(server).getAsJsonArray("systems").add(name);
+        }
     }
 
-    private void startWith(String alive) {
-        ClusterFile file = fixture.documented(Timings.TOLERANT);
-        String up = fixture.script("alive", "#!/bin/sh\n" + alive, "rwxr-xr-x");
-        String down = fixture.script("down", "#!/bin/sh\nexit 0\n", "rwxr-xr-x");
-        JsonObject system = file.system(SYSTEM, up, down, DATUM);
-        system.addProperty("timeout", SCRIPT_TIMEOUT_MILLIS);
-        for (String server : List.of("flip", "flip1")) {
-            file.server(server).getAsJsonArray("systems").add(SYSTEM);
-        }
-        fixture.agents().startAll();
+    private boolean isAlive(String server, String system) throws IOException {
+        return AgentStatus.ask(fixture.agents().socket(server))
+                .here(system, system + "1")
+                .equals("alive");
+    }
+
+    private void assertTroubleIsLogged(String system, String words) {
+        assertSomebodySays(LogPatterns.scriptTrouble(system, system + "1", words));
     }
 
     /** All up, and after the owner is gone. */
