@@ -38,8 +38,8 @@
     <error.prone.argument>-Xplugin:ErrorProne -Xep:ByteBufferBackingArray:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=org.junit.jupiter.api.io.TempDir</error.prone.argument>
     <surefire.forkedProcessTimeoutInSeconds>5400</surefire.forkedProcessTimeoutInSeconds>
 
-    <!-- The JUnit tags of bin/test. The profiles "all" and "long" select the other tiers. -->
-    <excludedGroups>slow,long</excludedGroups>
+    <!-- The JUnit tags of bin/test. The profiles "all", "extras" and "long" select the other tiers. -->
+    <excludedGroups>slow,extras,long</excludedGroups>
     <e2e.groups>smoke</e2e.groups>
     <unit.forkCount>1C</unit.forkCount>
     <test.timeout>20m</test.timeout>
@@ -384,11 +384,20 @@
 
   <profiles>
     <profile>
-      <!-- bin/test with every end-to-end test and every control. -->
+      <!-- Adds the end-to-end tests and the slow ones. -->
       <id>all</id>
       <properties>
-        <excludedGroups>long</excludedGroups>
+        <excludedGroups>extras,long</excludedGroups>
         <e2e.groups>e2e</e2e.groups>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Only the expensive tests of code that rarely changes, which "all" leaves out. -->
+      <id>extras</id>
+      <properties>
+        <groups>extras</groups>
+        <excludedGroups>long</excludedGroups>
+        <e2e.groups>e2e &amp; extras</e2e.groups>
       </properties>
     </profile>
     <profile>

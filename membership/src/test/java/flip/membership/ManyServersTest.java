@@ -30,7 +30,7 @@ final class ManyServersTest {
 
     /** A view remembers every server that was ever configured, so there is a limit. */
     @Test
-    @Tag("slow")
+    @Tag("extras")
     void aConfigurationWithTooManyServersForAViewIsRefusedWithAReason() {
         MembershipCluster cluster = new MembershipCluster(MembershipCluster.quick(), "a", "b", "c");
         cluster.start("a", "b", "c").runFor(SECOND);

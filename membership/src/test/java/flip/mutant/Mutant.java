@@ -17,10 +17,11 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import javax.tools.ToolProvider;
@@ -44,18 +45,18 @@ public final class Mutant {
      * @param wrong text that takes its place
      */
     private record Edit(String type, String right, String wrong) {
-        /** Writes the changed source to the folder, on top of earlier edits. */
-        Path write(Path folder) throws IOException {
+        Path file() {
             String module = Splitter.on('.').splitToList(type).get(1);
-            String file = module + "/src/main/java/" + type.replace('.', '/') + ".java";
-            Path original = ROOT.resolve(file);
-            Path changed = folder.resolve(original.getFileName());
-            String source = Files.readString(Files.exists(changed) ? changed : original);
+            return ROOT.resolve(module + "/src/main/java/" + type.replace('.', '/') + ".java");
+        }
+
+        String applyTo(String source) {
             int at = source.indexOf(right);
             if (at < 0 || at != source.lastIndexOf(right)) {
-                throw new AssertionError("this mutant needs a change, too. Not exactly once in " + file + ": " + right);
+                throw new AssertionError(
+                        "this mutant needs a change, too. Not exactly once in " + file() + ": " + right);
             }
-            return Files.writeString(changed, source.replace(right, wrong));
+            return source.replace(right, wrong);
         }
     }
 
@@ -95,6 +96,30 @@ public final class Mutant {
         }
     }
 
+    /**
+     * Checks that the core still has the text which this mutant replaces. That costs almost nothing, so a mutant that
+     * runs only in the weekly tests still fails with the change that has made it stale.
+     *
+     * @throws AssertionError if a text does not occur exactly once
+     */
+    public void checkQuotes() {
+        var unused = changedSources();
+    }
+
+    /** Returns the text of each changed class, by the path of its original. */
+    private Map<Path, String> changedSources() {
+        Map<Path, String> sources = new LinkedHashMap<>();
+        try {
+            for (Edit edit : edits) {
+                String source = sources.get(edit.file());
+                sources.put(edit.file(), edit.applyTo(source != null ? source : Files.readString(edit.file())));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return sources;
+    }
+
     /** Compiles the changed classes, and returns their bytes by the path of the class file. */
     private ImmutableMap<String, byte[]> classFiles() {
         try {
@@ -118,10 +143,11 @@ public final class Mutant {
 
     /** Writes the changed classes to the folder, each in the folder of its package. */
     public void compile(Path folder) throws IOException {
-        Set<String> arguments = new LinkedHashSet<>();
+        List<String> arguments = new ArrayList<>();
         Collections.addAll(arguments, "-proc:none", "-nowarn", "-cp", CLASS_PATH, "-d", folder.toString());
-        for (Edit edit : edits) {
-            arguments.add(edit.write(folder).toString());
+        for (Map.Entry<Path, String> source : changedSources().entrySet()) {
+            Path changed = folder.resolve(source.getKey().getFileName());
+            arguments.add(Files.writeString(changed, source.getValue()).toString());
         }
         ByteArrayOutputStream errors = new ByteArrayOutputStream();
         if (ToolProvider.getSystemJavaCompiler().run(null, null, errors, arguments.toArray(String[]::new)) != 0) {

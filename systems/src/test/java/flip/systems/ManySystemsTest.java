@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Hundreds of systems, all at home on a. */
-@Tag("slow")
+@Tag("extras")
 class ManySystemsTest {
     private static final int SYSTEMS = 300;
     private static final ClusterSpecReader NONE = text -> {

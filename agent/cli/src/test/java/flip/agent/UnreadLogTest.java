@@ -10,10 +10,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An agent in a process of its own, whose standard output is not read. */
+@Tag("slow")
 class UnreadLogTest {
     private static final Duration BOUND = Duration.ofSeconds(30);
 

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,6 +49,7 @@ class AddressOptionsTest {
     }
 
     @Test
+    @Tag("extras")
     void anIdleClientOfACrashedServerIsReset() throws IOException {
         fixture.documented(Timings.TOLERANT)
                 .driver("ip_driver")

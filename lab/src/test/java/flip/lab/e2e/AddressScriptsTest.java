@@ -355,6 +355,7 @@ class AddressScriptsTest {
      * Announcements and resets are only a courtesy to clients. They may hang, behind a lock of the kernel or on a disk.
      */
     @Test
+    @Tag("extras")
     void aHangingCourtesyToClientsDoesNotKeepTheAddress(@TempDir Path folder) throws IOException {
         Tools tools = new Tools(folder).fake("nft", "exec sleep 15").fake("ss", "exec sleep 15");
         assertSilentSuccess(hosts.up("10.0.0.9", ON_V0));

@@ -6,6 +6,7 @@ import static flip.lab.e2e.ClusterExtension.SECOND;
 import java.time.Duration;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,7 @@ class BlockedTransferTest {
     /** The server was voted down, let in again at once, and given its data, in a circle. */
     @ParameterizedTest
     @ValueSource(strings = {"scripts", "driver"})
+    @Tag("extras")
     void theServerIsGivenNothingUntilItHasTheConfiguration(String tools) {
         ClusterFile file = fixture.documented(Timings.TOLERANT).policy("stop");
         if (tools.equals("driver")) {

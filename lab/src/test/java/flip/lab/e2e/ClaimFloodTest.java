@@ -9,11 +9,13 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A stranger who claims many addresses, each under many hardware addresses. */
 @NeedsNamespaces
 @RunsAlone("A flood needs a processor to reach its rate.")
+@Tag("extras")
 class ClaimFloodTest {
     private static final int ADDRESSES = 500;
 

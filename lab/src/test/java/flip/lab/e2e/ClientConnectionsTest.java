@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -132,6 +133,7 @@ class ClientConnectionsTest {
     }
 
     @Test
+    @Tag("extras")
     void theyLiveThroughANewAnnounceAndThePreviewSaysWhenTheyWillNot() throws IOException {
         ClusterFile file = startAndConnect();
         Path next = fixture.agents().folder().resolve("next.json");

@@ -11,6 +11,7 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -111,6 +112,7 @@ class ClientViewTest {
     }
 
     @Test
+    @Tag("extras")
     void anOwnerThatBlocksAllPingsIsNoAlarm() {
         fixture.documented(Timings.TOLERANT).driver("ip_driver");
         start();
@@ -137,6 +139,7 @@ class ClientViewTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"tcp dport 2200", "meta length gt 1400"})
+    @Tag("extras")
     void aPathThatCarriesOnlyShortMessagesIsNamed(String rule) {
         fixture.documented(Timings.TOLERANT);
         drop("flip1", rule);

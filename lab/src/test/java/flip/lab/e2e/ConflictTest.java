@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -185,6 +186,7 @@ class ConflictTest {
     }
 
     @Test
+    @Tag("extras")
     void anIpv6AddressIsYieldedToo() {
         oneAddress(SIX, "yield");
 
@@ -197,6 +199,7 @@ class ConflictTest {
     }
 
     @Test
+    @Tag("extras")
     void defendKeepsTheAddressAndAnnouncesItAgain() {
         oneAddress(FIRST, "defend");
 
@@ -213,6 +216,7 @@ class ConflictTest {
     }
 
     @Test
+    @Tag("extras")
     void reportKeepsTheAddressAndLogsTheConflict() {
         oneAddress(FIRST, "report");
 
@@ -250,6 +254,7 @@ class ConflictTest {
     }
 
     @Test
+    @Tag("extras")
     void anOwnerAnnouncesForEver() {
         oneAddress(FIRST, "yield");
 
@@ -263,6 +268,7 @@ class ConflictTest {
     }
 
     @Test
+    @Tag("extras")
     void theWatchAnnouncesForAWrapperOfIpUpThatStillRuns(@TempDir Path folder) throws IOException {
         new Tools(folder)
                 .fake(
@@ -287,6 +293,7 @@ class ConflictTest {
     }
 
     @Test
+    @Tag("extras")
     void aWatchThatIsKilledIsStartedAgain() {
         RivalHost stranger = oneAddress(FIRST, "yield");
 

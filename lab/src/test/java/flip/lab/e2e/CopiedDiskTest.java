@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -48,6 +49,7 @@ class CopiedDiskTest {
     }
 
     @Test
+    @Tag("extras")
     void theOnlyVoterOfAnotherClusterJoinsAndNeverTakesItsOldAddress() {
         String former = "192.168.0.9";
         ClusterFile file = fixture.cluster(
@@ -76,6 +78,7 @@ class CopiedDiskTest {
 
     /** There it hears what the others send to that server. */
     @Test
+    @Tag("extras")
     void aCopyAtTheAddressOfAnotherServerIsNotBelievedEither() {
         ClusterFile file = fixture.allUp(Timings.TOLERANT);
         fixture.agents().agent("flip1").signal(Netns.KILL);

@@ -18,6 +18,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -63,6 +64,7 @@ class DeadPortTest {
     }
 
     @Test
+    @Tag("extras")
     void theProbesOfOtherClustersHideNothing() throws IOException {
         Hosts hosts = start();
 
@@ -119,6 +121,7 @@ class DeadPortTest {
     }
 
     @Test
+    @Tag("extras")
     void aServerThatRebootsWithoutAnAddressOnTheClientsNetworkTakesNothing() {
         start();
         fixture.rebootWithoutAgent("flip1");

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,6 +57,7 @@ class DiskTroubleTest {
     }
 
     @Test
+    @Tag("extras")
     void aReadOnlyDataDirIsToldOfAndTheOthersServe() {
         fixture.useSharedCluster();
         fixture.rebootWithoutAgent("flip1");

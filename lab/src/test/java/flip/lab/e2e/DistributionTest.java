@@ -3,6 +3,7 @@ package flip.lab.e2e;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * echo, so alpha is next.
  */
 @NeedsNamespaces
+@Tag("extras")
 class DistributionTest {
     private static final List<String> SERVERS = List.of("alpha", "bravo", "charlie", "delta", "echo");
 

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,6 +61,7 @@ class DriverNeighboursTest {
 
     /** If each round had the same order, the same addresses would be lost in each. */
     @Test
+    @Tag("extras")
     void manyAddressesAreFoundThroughANetworkThatDropsMostAnnouncements() {
         client().run(
                         "nft",

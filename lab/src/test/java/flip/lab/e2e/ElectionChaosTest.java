@@ -129,6 +129,7 @@ class ElectionChaosTest {
     }
 
     @Test
+    @Tag("extras")
     void leadersNeverOverlapAndALateWriteIsRefused() throws IOException {
         for (Fault fault :
                 List.of(Fault.PAUSE_BEFORE_WRITE, Fault.KILL_PROGRAM, Fault.KILL_AGENT, Fault.CUT_OFF_HOST)) {

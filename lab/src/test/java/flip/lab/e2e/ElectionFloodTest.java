@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A leader whose agent is flooded at every bound of the election socket. */
 @NeedsNamespaces
 @RunsAlone("A flood needs a processor to reach its rate.")
+@Tag("extras")
 class ElectionFloodTest {
     private static final int FLOODERS = 255;
     private static final int ROUNDS = 30;

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -93,6 +94,7 @@ class EverydayTest {
 
     /** A new kernel lease does not protect the address yet. */
     @Test
+    @Tag("extras")
     void settingsThatChangeInAPauseAreShownAsPending() throws IOException {
         ClusterFile changed = file.copy().driver("ip_driver");
         changed.system("ip").addProperty("kernel_lease", true);
@@ -138,6 +140,7 @@ class EverydayTest {
 
     /** Pings are short, and still arrive. The server keeps its lease, and the former configuration. */
     @Test
+    @Tag("extras")
     void aChangeIsNotCompleteWhileAServerHasNotHeardOfIt() {
         Netns deaf = fixture.host("flip1").namespace();
         deaf.run(

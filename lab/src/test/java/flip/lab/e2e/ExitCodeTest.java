@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -31,6 +32,7 @@ class ExitCodeTest {
     private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
+    @Tag("extras")
     void aMachineHaltsWhenAnotherHasComeInUnderItsId() throws IOException {
         fixture.allUp(Timings.TOLERANT);
         fixture.crash("flip1");
@@ -70,6 +72,7 @@ class ExitCodeTest {
      * next view all the same.
      */
     @Test
+    @Tag("extras")
     void aServerThatIsToldOfAnotherViewOfAnEpochSaysSoAndGoesOn() throws IOException {
         fixture.documented(Timings.TOLERANT).json().addProperty("mature", MATURE.toMillis());
         fixture.agents().startAll();

@@ -8,12 +8,14 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** An agent under a flood of packets or signals. */
 @NeedsNamespaces
 @RunsAlone("A flood needs a processor to reach its rate.")
+@Tag("extras")
 class FloodTest {
 
     @RegisterExtension

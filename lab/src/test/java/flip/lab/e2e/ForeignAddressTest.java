@@ -8,10 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonParser;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Addresses that are in use on a host when flip comes there: somebody set them by hand. */
 @NeedsNamespaces
@@ -19,9 +18,18 @@ class ForeignAddressTest {
     @RegisterExtension
     private final ClusterExtension fixture = new ClusterExtension();
 
-    @ParameterizedTest
-    @ValueSource(strings = {"scripts", "driver"})
-    void theyStayUntilAClusterGivesThemToAnotherServer(String tools) {
+    @Test
+    void theyStayUntilAClusterGivesThemToAnotherServerWithTheDriver() {
+        theyStayUntilAClusterGivesThemToAnotherServer("driver");
+    }
+
+    @Test
+    @Tag("extras")
+    void theyStayUntilAClusterGivesThemToAnotherServerWithTheScripts() {
+        theyStayUntilAClusterGivesThemToAnotherServer("scripts");
+    }
+
+    private void theyStayUntilAClusterGivesThemToAnotherServer(String tools) {
         ClusterFile file = fixture.documented(Timings.TOLERANT).policy("stop");
         if (tools.equals("driver")) {
             file.driver("ip_driver");
@@ -61,6 +69,7 @@ class ForeignAddressTest {
 
     /** `ip` knows both names, and everything else only the first. */
     @Test
+    @Tag("extras")
     void theyAreFoundUnderAnotherNameOfTheInterface() {
         ClusterFile file = fixture.documented(Timings.TOLERANT).policy("stop");
         file.system("ip").add("config", JsonParser.parseString("{\"interface\": \"front0\"}"));
@@ -77,6 +86,7 @@ class ForeignAddressTest {
 
     /** The arbiter is given no address, so it would never release one. */
     @Test
+    @Tag("extras")
     void theyAreFoundOnAServerThatOnlyVotes() {
         fixture.documented(Timings.TOLERANT).policy("stop");
         fixture.host("flip2").namespace().ip("address", "add", FIRST + "/24", "dev", Host.INTERFACE);
@@ -88,6 +98,7 @@ class ForeignAddressTest {
     }
 
     @Test
+    @Tag("extras")
     void theyAreFoundAfterTheConfigurationGetsThem() {
         ClusterFile file = fixture.documented(Timings.TOLERANT).policy("stop");
         ClusterFile both = file.copy();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @NeedsNamespaces
 @RunsAlone("If the agent ends before its down, flip release must start a JVM within the lease.")
+@Tag("extras")
 class FullHeapTest {
     @RegisterExtension
     private final ClusterExtension fixture = new ClusterExtension();

@@ -192,16 +192,17 @@ class HealthTest {
 
     @Test
     void aCheckThatPrintsWithoutEndHasFailed() {
-        fixture.documented(Timings.TOLERANT)
+        fixture.singleServer()
                 .with("ip", "{'health': [{'command': '/usr/bin/yes y', 'timeout': 1000, 'then': 'avoid'}]}");
 
         fixture.agents().startAll();
 
-        fixture.awaitProblem("flip2", "flip is avoided for ip: command /usr/bin/yes y: no");
+        fixture.awaitProblem("flip", "flip is avoided for ip: command /usr/bin/yes y: no");
     }
 
     /** The first try of the hung check lasts for longer than this test waits. */
     @Test
+    @Tag("extras")
     void checksThatHangForkOrPrintWithoutEndHoldUpNothingElse() throws IOException {
         ClusterFile file = fixture.documented(Timings.TOLERANT).policy("stop");
         Path trouble = fixture.agents().folder().resolve("trouble");
@@ -229,18 +230,16 @@ class HealthTest {
     /** Nothing listens at the target. So the reason shows that the process for https has run, and has asked. */
     @Test
     void anHttpsCheckRunsBesideThePortOfJmx() {
-        fixture.documented(Timings.TOLERANT).with("ip", "{'health': [{'http': 'https://127.0.0.1:1/'}]}");
+        fixture.singleServer().with("ip", "{'health': [{'http': 'https://127.0.0.1:1/'}]}");
         String jmx = " -Dcom.sun.management.jmxremote.";
 
-        fixture.agents().start("flip");
-        fixture.agents().start("flip2");
         fixture.agents()
                 .startAfter(
-                        "flip1",
+                        "flip",
                         "export FLIP_JAVA_OPTIONS='" + jmx + "port=9010" + jmx + "authenticate=false" + jmx
                                 + "ssl=false -Djava.rmi.server.hostname=127.0.0.1'");
 
-        fixture.awaitProblem("flip2", "flip1 is unfit for ip: http https://127.0.0.1:1/: Connection refused");
+        fixture.awaitProblem("flip", "flip is unfit for ip: http https://127.0.0.1:1/: Connection refused");
     }
 
     /** Runs commands that were written for an installed flip, in the folder of the agents. */
@@ -256,6 +255,7 @@ class HealthTest {
     }
 
     @Test
+    @Tag("extras")
     void theExamplePluginIsBuiltAsDocumentedAndKeepsDataAway() throws IOException {
         fixture.documented(Timings.TOLERANT).with("ip", "{'health': [{'plugin': 'free_space'}]}");
         build(Files.readString(Repository.root().resolve("docs/reference/plugins.md"))
@@ -273,6 +273,7 @@ class HealthTest {
     }
 
     @Test
+    @Tag("extras")
     void aThousandChecksShareFewThreadsAndOneThatHangsDelaysNoOther() throws IOException {
         ClusterFile file = fixture.cluster(
                 List.of("one"), List.of(ClusterExtension.FIRST), hosts -> ClusterFile.bare(Timings.TOLERANT));

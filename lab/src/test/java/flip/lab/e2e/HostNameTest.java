@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -43,6 +44,7 @@ class HostNameTest {
 
     /** The others keep no room for packets from another address, so a flood would crowd them out. */
     @Test
+    @Tag("extras")
     void aServerWithANameSendsFromItsAddressWhateverItsRoutesPrefer() {
         ClusterFile file = fixture.documented(Timings.TOLERANT).policy("stop");
         file.serverIds().forEach(id -> file.server(id).addProperty("ip", id + ".example.org"));
@@ -68,6 +70,7 @@ class HostNameTest {
     }
 
     @Test
+    @Tag("extras")
     void aServerThatListensOnAllAddressesSendsFromItsOwnOnceItHasThat() {
         fixture.documented(Timings.TOLERANT).json().addProperty("bind", "0.0.0.0");
         Netns host = fixture.host("flip").namespace();

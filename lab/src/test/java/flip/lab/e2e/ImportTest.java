@@ -60,6 +60,7 @@ class ImportTest {
     }
 
     @Test
+    @Tag("extras")
     void theDocumentedVippyFileDoesWhatVippyDocuments() throws IOException {
         imported(
                 "vippy",

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -189,6 +190,7 @@ class JobTest {
     }
 
     @Test
+    @Tag("extras")
     void aJobThatKeepsEndingGoesElsewhereOnceAndLeavesNoChild() {
         job("#!/bin/sh\n[ $FLIP_SERVER = flip ] && exec sleep 600\nsetsid env -i sleep 600 &\necho no database; exit 3\n")
                 .with("ip", "{'retries': 2, 'retry_delay': 200}");
@@ -211,6 +213,7 @@ class JobTest {
     }
 
     @Test
+    @Tag("extras")
     void aDetachedChildOfAKilledDriverIsEndedByTheAgentOrByRelease() throws IOException {
         job("#!/bin/sh\nsetsid sh -c 'echo $$ >$0; exec sleep 600' $0.$FLIP_SERVER &\nwait\n");
         Path options = Files.createFile(fixture.agents().folder().resolve("options"));
@@ -250,6 +253,7 @@ class JobTest {
     }
 
     @Test
+    @Tag("extras")
     void aJobWhoseProgramIsMissingGoesElsewhere() {
         ClusterFile file =
                 job("#!/bin/sh\nexec sleep 600\n").with("ip", "{'run': 'job', 'retries': 1, 'retry_delay': 100}");

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -26,6 +27,7 @@ class KeyRotationTest {
     private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
+    @Tag("extras")
     void nothingMovesWhilePacketsAreLostAndNobodyIsCutOff() throws IOException {
         fixture.allUp(new Timings(Duration.ofMillis(500), Duration.ofSeconds(3), Duration.ofMillis(750)));
         long begun = System.nanoTime();

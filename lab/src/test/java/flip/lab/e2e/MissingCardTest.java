@@ -9,6 +9,7 @@ import com.google.gson.JsonObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,7 @@ class MissingCardTest {
     /** The host comes back without its card, and with the address on its loopback. */
     @ParameterizedTest
     @ValueSource(strings = {"scripts", "driver"})
+    @Tag("extras")
     void theServerServesEverythingElse(String tools) {
         List<String> servers = List.of("flip", "flip1", "flip2");
         fixture.cluster(servers, List.of(FIRST, SECOND), hosts -> file(hosts, Timings.TOLERANT, tools));
@@ -56,6 +58,7 @@ class MissingCardTest {
     /** It was once taken away after each failure_timeout, to try again where it fails. */
     @ParameterizedTest
     @ValueSource(strings = {"scripts", "driver"})
+    @Tag("extras")
     void aServerThatWorksKeepsTheAddress(String tools) {
         List<String> servers = List.of("flip", "flip1", "flip2");
         ClusterFile file =
@@ -160,6 +163,7 @@ class MissingCardTest {
 
     /** As after an expired DHCP lease: the address stayed, and had no route to any client. */
     @Test
+    @Tag("extras")
     void theAddressLeavesACardThatHasLostItsOwnAddress() {
         List<String> servers = List.of("flip", "flip1", "flip2");
         fixture.cluster(servers, List.of(FIRST, SECOND), hosts -> file(hosts, Timings.TOLERANT, "driver"));

@@ -4,11 +4,13 @@ import static flip.lab.e2e.ClusterExtension.FIRST;
 import static flip.lab.e2e.ClusterExtension.SECOND;
 
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A server lacks a program that its driver needs. */
 @NeedsNamespaces
+@Tag("extras")
 class MissingProgramTest {
     /** The helper finds no native library. */
     private static final String WITHOUT_HELPER = "export FLIP_HELPER_OPTIONS=-Dos.arch=unknown";

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -77,6 +78,20 @@ class MonitoringTest {
     }
 
     @Test
+    void anAgentServesValidMetrics() throws IOException {
+        fixture.singleServer();
+
+        fixture.agents().startAll();
+
+        fixture.awaitTable(ClusterExtension.FLIP_HAS_BOTH);
+        await().atMost(ClusterExtension.TIMEOUT)
+                .untilAsserted(() -> assertThat(metrics())
+                        .containsPattern("flip_datum_owner\\{datum=.192.168.0.1.,server=.flip.,system=.ip.} 1"));
+        Command.feed(metrics(), "promtool", "check", "metrics");
+    }
+
+    @Test
+    @Tag("extras")
     void eachFailureShowsInAlertsAndSyslog() throws IOException {
         ClusterFile file = fixture.documented(Timings.TOLERANT).policy("stop");
         PrometheusServer prometheus =
@@ -180,13 +195,17 @@ class MonitoringTest {
         assertThat(matches("imtcp (\\S+) flip", lines)).contains("local7.info").doesNotContain("local7.debug");
     }
 
-    private void assertMetricsAreValid() throws IOException {
-        String metrics = Command.run(
+    private String metrics() {
+        return Command.run(
                 "curl",
                 "-fsS",
                 "--unix-socket",
                 fixture.agents().socket("flip").toString(),
                 "http://localhost/metrics");
+    }
+
+    private void assertMetricsAreValid() throws IOException {
+        String metrics = metrics();
         Command.feed(metrics, "promtool", "check", "metrics");
         assertThat(matches("# TYPE (flip_\\w+)", metrics))
                 .containsAll(matches("(flip_\\w+)", Files.readString(PrometheusServer.RULES)));

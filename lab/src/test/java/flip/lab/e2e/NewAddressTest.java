@@ -7,10 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A new address that another machine has: somebody mistyped it, and it is that of the gateway. */
 @NeedsNamespaces
@@ -20,9 +19,18 @@ class NewAddressTest {
     @RegisterExtension
     private final ClusterExtension fixture = new ClusterExtension();
 
-    @ParameterizedTest
-    @ValueSource(strings = {"scripts", "driver"})
-    void itIsLeftToThatMachine(String tools) {
+    @Test
+    void itIsLeftToThatMachineByTheDriver() {
+        itIsLeftToThatMachine("driver");
+    }
+
+    @Test
+    @Tag("extras")
+    void itIsLeftToThatMachineByTheScripts() {
+        itIsLeftToThatMachine("scripts");
+    }
+
+    private void itIsLeftToThatMachine(String tools) {
         fixture.cluster(
                 List.of("flip", "flip1", "flip2", GATEWAY), List.of(FIRST, SECOND), hosts -> file(hosts, tools));
         Host gateway = fixture.host(GATEWAY);
@@ -49,6 +57,7 @@ class NewAddressTest {
     }
 
     @Test
+    @Tag("extras")
     void aServerThatHadItBeforeReleasesItWhenItGoesToAnother() {
         fixture.cluster(
                 List.of("flip", "flip1", "flip2", GATEWAY),

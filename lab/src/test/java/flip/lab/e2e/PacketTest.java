@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -27,6 +28,7 @@ class PacketTest {
     private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
+    @Tag("extras")
     void garbageOfAnyLengthIsDroppedAndNotAnswered() throws IOException {
         fixture.allUp(Timings.TOLERANT);
         SplittableRandom random = new SplittableRandom(1);

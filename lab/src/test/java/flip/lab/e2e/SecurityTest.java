@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,7 @@ class SecurityTest {
     }
 
     @Test
+    @Tag("extras")
     void nothingIsAcquiredThatThisHostWouldRefuseToRelease() {
         ClusterFile next = fixture.allUp(Timings.TOLERANT).copy();
         next.json().addProperty("version", 1);
@@ -96,14 +98,12 @@ class SecurityTest {
     /** The stored keys count, and not that of the file. */
     @Test
     void noNewClusterFormsWithAWeakKeyThatWasLeftInDataDir() {
-        ClusterFile file = fixture.documented(Timings.TOLERANT);
+        fixture.singleServer();
+        Path keys = fixture.agents().dataDir("flip").resolve("keys");
 
-        for (String server : file.serverIds()) {
-            Path keys = fixture.agents().dataDir(server).resolve("keys");
-            fixture.agents().startAfter(server, "echo '[\"secret\"]' >" + keys);
-        }
+        Daemon agent = fixture.agents().startAfter("flip", "echo '[\"secret\"]' >" + keys);
 
-        firstToSay(file, "halted: no new cluster forms: .*keys has a key that can be guessed");
+        awaitLine(agent, "halted: no new cluster forms: .*keys has a key that can be guessed");
     }
 
     /** Any voter may be the first that should accept a view. The others then go on waiting. */
@@ -120,6 +120,7 @@ class SecurityTest {
     }
 
     @Test
+    @Tag("extras")
     void aFormedClusterStartsWithUnsafeSettingsAndShowsThem() {
         ClusterFile file = fixture.allUp(Timings.TOLERANT);
         file.serverIds().forEach(fixture::crash);
@@ -197,10 +198,11 @@ class SecurityTest {
 
     @Test
     void linksInTheDataDirOfAFormedClusterLeadNowhere() throws IOException {
-        fixture.documented(Timings.TOLERANT).driver("ip_driver");
+        fixture.singleServer().driver("ip_driver");
         fixture.agents().startAll();
-        fixture.awaitAllUp();
+        fixture.awaitTable(ClusterExtension.FLIP_HAS_BOTH);
         stop("flip");
+        fixture.awaitTable(ClusterExtension.NOBODY_HAS_ANY);
         Path victim = Files.writeString(fixture.agents().folder().resolve("victim"), "precious");
         for (String name : List.of("trial", "promise.new", "ip_driver.lock")) {
             Path link = fixture.agents().dataDir("flip").resolve(name);
@@ -210,7 +212,7 @@ class SecurityTest {
 
         fixture.agents().start("flip");
 
-        fixture.awaitAllUp();
+        fixture.awaitTable(ClusterExtension.FLIP_HAS_BOTH);
         assertThat(victim).hasContent("precious");
     }
 

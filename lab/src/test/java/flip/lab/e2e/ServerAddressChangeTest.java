@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -19,6 +20,7 @@ class ServerAddressChangeTest {
     private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
+    @Tag("extras")
     void aRefusedFileChangesNothingAtARestart() {
         ClusterFile wrong = fixture.allUp(Timings.TOLERANT).copy();
         wrong.serverIds().forEach(it -> wrong.server(it).addProperty("port", 2020));
@@ -35,6 +37,7 @@ class ServerAddressChangeTest {
     }
 
     @Test
+    @Tag("extras")
     void aServerFollowsItsNewAddressAndPortWhetherItRunsOrNot() {
         ClusterFile next = fixture.allUp(Timings.TOLERANT).copy();
         Netns host = fixture.host("flip1").namespace();
@@ -96,6 +99,7 @@ class ServerAddressChangeTest {
     }
 
     @Test
+    @Tag("extras")
     void aPortThatAFirewallBlocksIsTakenBack() {
         ClusterFile before = fixture.allUp(Timings.TOLERANT);
         ClusterFile next = before.copy();

@@ -8,11 +8,13 @@ import static org.awaitility.Awaitility.await;
 import com.google.gson.JsonParser;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** An address has a route whose gateway is on a network that the servers lack at first. */
 @NeedsNamespaces
+@Tag("extras")
 class UnreachableGatewayTest {
     private static final String ROUTE = "203.0.113.0/24 via 198.51.100.254";
 

@@ -17,12 +17,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Three voters become five, and three others, while a client asks twenty addresses. */
 @NeedsNamespaces
 @RunsAlone("ten JVMs and a busy client: beside another cluster, a new agent starves, and loses its lease")
+@Tag("extras")
 class VoterChangeTest {
     private static final List<String> ADDRESSES =
             IntStream.rangeClosed(11, 30).mapToObj(it -> "192.168.0." + it).toList();

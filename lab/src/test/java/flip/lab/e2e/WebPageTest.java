@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -36,6 +37,7 @@ class WebPageTest {
     private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
+    @Tag("extras")
     void anOperatorWatchesAndChangesTheClusterWithoutAReload() throws IOException {
         ClusterFile file = fixture.documented(Timings.TOLERANT).policy("stop");
         String tokenFile = fixture.script("token", TOKEN, "rw-------");

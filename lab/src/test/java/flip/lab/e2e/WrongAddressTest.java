@@ -6,6 +6,7 @@ import static flip.lab.e2e.ClusterExtension.SECOND;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -18,6 +19,7 @@ class WrongAddressTest {
     private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
+    @Tag("extras")
     void eachIsAProblemOnItsHost() {
         List<String> servers = List.of("flip", "flip1", "flip2");
         fixture.cluster(servers, List.of(FIRST, SECOND), WrongAddressTest::file);

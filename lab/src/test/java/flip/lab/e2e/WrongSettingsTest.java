@@ -4,11 +4,13 @@ import static flip.lab.e2e.ClusterExtension.FIRST;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** An operator applies settings that cannot work, on the arbiter. */
 @NeedsNamespaces
+@Tag("extras")
 class WrongSettingsTest {
     @RegisterExtension
     private final ClusterExtension fixture = new ClusterExtension();

@@ -12,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.nio.channels.DatagramChannel;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -25,6 +26,7 @@ class WrongStartTest {
     private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
+    @Tag("extras")
     void anAgentWithAnotherKeyIsNotLetIn() {
         ClusterFile file = fixture.allUp(Timings.TOLERANT);
         fixture.rebootWithoutAgent("flip1");
@@ -52,6 +54,7 @@ class WrongStartTest {
     }
 
     @Test
+    @Tag("extras")
     void aHostThatIsRenamedToAnotherServerIsRefused() {
         ClusterFile file = fixture.useSharedCluster();
         fixture.rebootWithoutAgent("flip1");
@@ -66,6 +69,7 @@ class WrongStartTest {
     }
 
     @Test
+    @Tag("extras")
     void twoAgentsWithOneIdAreToldAndTheDataStayServed() {
         ClusterFile file = fixture.allUp(Timings.TOLERANT);
         fixture.rebootWithoutAgent("flip2");
@@ -106,6 +110,7 @@ class WrongStartTest {
     }
 
     @Test
+    @Tag("extras")
     void aPortInUseEndsTheAgent() throws IOException {
         fixture.useSharedCluster();
         fixture.rebootWithoutAgent("flip1");

@@ -1,5 +1,7 @@
 package flip.lab.sim;
 
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toList;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import flip.lab.sim.SimElectionsTest.Crossing;
@@ -7,9 +9,12 @@ import flip.lab.sim.SimElectionsTest.Failure;
 import flip.lab.sim.SimElectionsTest.Loss;
 import flip.mutant.Mutant;
 import java.io.Serializable;
+import java.util.List;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -28,7 +33,7 @@ class ElectionControlsTest {
         }
     }
 
-    static Stream<Control> controls() {
+    private static Stream<Control> controls() {
         return Stream.of(
                 new Control(
                         "rule 2: a report without the locks",
@@ -213,9 +218,37 @@ class ElectionControlsTest {
                         "liveness"));
     }
 
+    static Stream<Control> onePerInvariant() {
+        return byInvariant().map(it -> it.get(0));
+    }
+
+    static Stream<Control> others() {
+        return byInvariant().flatMap(it -> it.stream().skip(1));
+    }
+
+    private static Stream<List<Control>> byInvariant() {
+        return controls().collect(groupingBy(Control::invariant, TreeMap::new, toList())).values().stream();
+    }
+
     @ParameterizedTest
-    @MethodSource("controls")
-    void aMistakeBreaksAnInvariant(Control control) {
+    @MethodSource("onePerInvariant")
+    void eachCheckerCatchesAMistake(Control control) {
+        assertCaught(control);
+    }
+
+    @ParameterizedTest
+    @MethodSource("others")
+    @Tag("extras")
+    void everyOtherMistakeIsCaught(Control control) {
+        assertCaught(control);
+    }
+
+    @Test
+    void theOtherMutantsStillQuoteTheCore() {
+        others().forEach(it -> it.mutant().checkQuotes());
+    }
+
+    private static void assertCaught(Control control) {
         Steps steps = control.steps();
         Mutant.Code<Boolean> scenario = () -> {
             steps.accept(new SimElectionsTest());

@@ -19,6 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flip.mutant.Mutant;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -59,7 +60,98 @@ class MutantControlsTest {
             "if (placed.spec().kind() == SystemSpec.Kind.REPLICATE)",
             "if (true)");
 
-    /** Controls of rules of the protocol. */
+    /** One control for each invariant that these mutants break. It shows that the checker is not blind. */
+    static Stream<Control> onePerInvariant() {
+        return Stream.of(
+                // I1
+                new Control(
+                        "a quorum that lacks one voter",
+                        QUORUM_LACKS_ONE,
+                        () -> SMALL.only(PARTITION, ISOLATION, CRASH, LOSS),
+                        9,
+                        true),
+                // I3
+                of(
+                        "a server that settles before down has ended",
+                        Mutant.of("flip.systems.reconciler.Settlement", "!holding.isHeld()", "true"),
+                        () -> SMALL,
+                        2),
+                // I4
+                of(
+                        "R11: only servers of the system have to release",
+                        Mutant.of("flip.systems.reconciler.ReleaseGate", "if (isAsked(other, serverState)", """
+                                if (placed.spec().servers().contains(other)
+                                    && isAsked(other, serverState)
+                                """),
+                        () -> SMALL.always(RECONFIGURE, LEAVE),
+                        15),
+                // I5
+                of(
+                        "an answer that does not wait for the disk",
+                        Mutant.of("flip.systems.Node", "if (!outbox.canSend(send))", "if (false)"),
+                        () -> SMALL,
+                        1),
+                // I6
+                of(
+                        "R14: a server without its state takes its old identity from others",
+                        LostDiskControlsTest.GUESSED_IDENTITY,
+                        () -> SMALL.always(LOST_DISK),
+                        4),
+                // I10
+                of(
+                        "a lease that counts from the ack instead of the ping",
+                        Mutant.of(
+                                "flip.membership.MessageDispatcher",
+                                "granted(from, sentAt, grant)",
+                                "granted(from, now, grant)"),
+                        () -> SMALL.chaos(4).only(JITTER).timings(Swarm.timing(500, 2000, 100, 0, 3)),
+                        42),
+                // I11
+                of(
+                        "R7: an incarnation that ended comes up again",
+                        Mutant.of(
+                                "flip.membership.protocol.ServerState",
+                                "return incarnation.isAfter(this.incarnation);",
+                                """
+                                return incarnation.isAfter(this.incarnation)
+                                    || (incarnation.equals(this.incarnation)
+                                        && state == State.DOWN);
+                                """),
+                        () -> SMALL,
+                        2),
+                // I13
+                of(
+                        "a plan that does not compare the fitness of servers",
+                        Mutant.of(
+                                "flip.systems.placement.PlacementRules",
+                                "if (isSurelyBetter(first, owner))",
+                                "if (false)"),
+                        () -> SMALL.always(Fault.UNFIT),
+                        15),
+                // I14
+                of(
+                        "R21: a proposal outlives the document that it was made from",
+                        Mutant.of(
+                                "flip.membership.ConfigExchange",
+                                "!chosen && inForce.version() != proposal.base()",
+                                "false"),
+                        () -> SMALL.always(Fault.ORDERS, RECONFIGURE).only(LOSS, JITTER),
+                        9),
+                // I15
+                of(
+                        "a group that waits for other groups",
+                        Mutant.of("flip.membership.protocol.ReleaseProgress", "!pending.contains(group)", "false"),
+                        () -> SMALL,
+                        8),
+                // I16
+                of(
+                        "a fence that failed counts as done",
+                        Mutant.of("flip.systems.reconciler.Fences", "if (end.succeeded())", "if (true)"),
+                        () -> SMALL.always(Fault.FENCE, CRASH).only(ISOLATION),
+                        3));
+    }
+
+    /** Further controls of rules of the protocol. */
     static Stream<Control> rules() {
         return Stream.of(
                 of(
@@ -82,26 +174,6 @@ class MutantControlsTest {
                         RandomControlsTest::halfHeard,
                         20),
                 of(
-                        "R7: an incarnation that ended comes up again",
-                        Mutant.of(
-                                "flip.membership.protocol.ServerState",
-                                "return incarnation.isAfter(this.incarnation);",
-                                """
-                                return incarnation.isAfter(this.incarnation)
-                                    || (incarnation.equals(this.incarnation)
-                                        && state == State.DOWN);
-                                """),
-                        () -> SMALL,
-                        2),
-                of(
-                        "R11: only servers of the system have to release",
-                        Mutant.of("flip.systems.reconciler.ReleaseGate", "if (isAsked(other, serverState)", """
-                                if (placed.spec().servers().contains(other)
-                                    && isAsked(other, serverState)
-                                """),
-                        () -> SMALL.always(RECONFIGURE, LEAVE),
-                        15),
-                of(
                         "R12: a change of the voters skips the old quorum",
                         Mutant.of(
                                 "flip.membership.Proposer", "known.isFormed() ? known.quorum() : voters.size();", """
@@ -111,19 +183,6 @@ class MutantControlsTest {
                                     .orElse(known.quorum());
                                 """),
                         () -> SMALL.always(Fault.ORDERS),
-                        4),
-                of(
-                        "R21: a proposal outlives the document that it was made from",
-                        Mutant.of(
-                                "flip.membership.ConfigExchange",
-                                "!chosen && inForce.version() != proposal.base()",
-                                "false"),
-                        () -> SMALL.always(Fault.ORDERS, RECONFIGURE).only(LOSS, JITTER),
-                        9),
-                of(
-                        "R14: a server without its state takes its old identity from others",
-                        LostDiskControlsTest.GUESSED_IDENTITY,
-                        () -> SMALL.always(LOST_DISK),
                         4),
                 of(
                         "R16: a last will names an incarnation that is not durable",
@@ -151,7 +210,7 @@ class MutantControlsTest {
                         1));
     }
 
-    /** Controls of plain mistakes. */
+    /** Further controls of plain mistakes. */
     static Stream<Control> mistakes() {
         return Stream.of(
                 of(
@@ -168,11 +227,6 @@ class MutantControlsTest {
                         () -> SMALL,
                         3),
                 of(
-                        "a group that waits for other groups",
-                        Mutant.of("flip.membership.protocol.ReleaseProgress", "!pending.contains(group)", "false"),
-                        () -> SMALL,
-                        8),
-                of(
                         "a report that omits a pending group",
                         Mutant.of("flip.membership.protocol.ReleaseProgress", "!pending.contains(group)", "true"),
                         () -> SMALL,
@@ -183,19 +237,6 @@ class MutantControlsTest {
                         Mutant.of("flip.systems.command.OrderTimers", "length.minusNanos(knownNanos)", "length"),
                         () -> SMALL.always(Fault.ORDERS).only(CRASH),
                         11),
-                of(
-                        "a fence that failed counts as done",
-                        Mutant.of("flip.systems.reconciler.Fences", "if (end.succeeded())", "if (true)"),
-                        () -> SMALL.always(Fault.FENCE, CRASH).only(ISOLATION),
-                        3),
-                of(
-                        "a plan that does not compare the fitness of servers",
-                        Mutant.of(
-                                "flip.systems.placement.PlacementRules",
-                                "if (isSurelyBetter(first, owner))",
-                                "if (false)"),
-                        () -> SMALL.always(Fault.UNFIT),
-                        15),
                 of(
                         "a failback to a server that is not ready",
                         Mutant.of(
@@ -217,11 +258,6 @@ class MutantControlsTest {
                                 """),
                         () -> SMALL,
                         1),
-                of(
-                        "an answer that does not wait for the disk",
-                        Mutant.of("flip.systems.Node", "if (!outbox.canSend(send))", "if (false)"),
-                        () -> SMALL,
-                        1),
                 of("a vote before the voter's own grant ended", GRANT_IS_FORGOTTEN, () -> SMALL, 2),
                 of(
                         "connections that outlive a move of their address",
@@ -240,11 +276,6 @@ class MutantControlsTest {
                         12),
                 of("an alive before the others have released", ALIVE_BEFORE_RELEASE, () -> SMALL, 3),
                 of(
-                        "a server that settles before down has ended",
-                        Mutant.of("flip.systems.reconciler.Settlement", "!holding.isHeld()", "true"),
-                        () -> SMALL,
-                        2),
-                of(
                         "an incarnation that begins before the start sweep is over",
                         Mutant.of(
                                 "flip.membership.LocalIncarnation",
@@ -260,20 +291,6 @@ class MutantControlsTest {
                                 "if (false && persistentState.knownView().isUp("),
                         () -> SMALL,
                         20),
-                of(
-                        "a lease that counts from the ack instead of the ping",
-                        Mutant.of(
-                                "flip.membership.MessageDispatcher",
-                                "granted(from, sentAt, grant)",
-                                "granted(from, now, grant)"),
-                        () -> SMALL.chaos(4).only(JITTER).timings(Swarm.timing(500, 2000, 100, 0, 3)),
-                        42),
-                new Control(
-                        "a quorum that lacks one voter",
-                        QUORUM_LACKS_ONE,
-                        () -> SMALL.only(PARTITION, ISOLATION, CRASH, LOSS),
-                        9,
-                        true),
                 new Control("a vote before the voter's own grant ended", GRANT_IS_FORGOTTEN, () -> SMALL, 9, true));
     }
 
@@ -286,8 +303,24 @@ class MutantControlsTest {
     }
 
     @ParameterizedTest
+    @MethodSource("onePerInvariant")
+    void eachCheckerCatchesAMistake(Control control) {
+        assertCaught(control);
+    }
+
+    @ParameterizedTest
     @MethodSource({"rules", "mistakes"})
-    void isMissed(Control control) throws Exception {
+    @Tag("extras")
+    void everyOtherMistakeIsCaught(Control control) {
+        assertCaught(control);
+    }
+
+    @Test
+    void theOtherMutantsStillQuoteTheCore() {
+        Stream.concat(rules(), mistakes()).forEach(it -> it.mutant().checkQuotes());
+    }
+
+    private static void assertCaught(Control control) {
         Mutant.Code<Swarm> swarm = control.swarm();
         String name = "MutantControlsTest: " + control;
         long stored = control.seed();

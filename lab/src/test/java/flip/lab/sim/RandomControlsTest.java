@@ -104,20 +104,21 @@ class RandomControlsTest {
 
     @ParameterizedTest
     @MethodSource("controls")
+    @Tag("slow")
     void isMissed(Control control) {
         violatedWithout(control, false);
     }
 
     @ParameterizedTest
     @MethodSource("largeControls")
-    @Tag("slow")
+    @Tag("extras")
     void isMissedInALargeCluster(Control control) {
         violatedWithout(control, false);
     }
 
     @ParameterizedTest
     @MethodSource("harms")
-    @Tag("slow")
+    @Tag("extras")
     void isMissedForItsHarm(Control control) {
         violatedWithout(control, true);
     }

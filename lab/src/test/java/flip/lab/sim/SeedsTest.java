@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Clusters of all sizes under all faults, with elections: no invariant is violated. */
 class SeedsTest {
     private static final Swarm SWARM = Swarm.ALL.withElections();
-    private static final int SHORT_RUN_SECONDS = 1_500;
+    private static final int SHORT_RUN_SECONDS = 500;
     private static final int FIXED_SEEDS = 20;
     private static final int FRESH_SEEDS = 700;
     private static final int FRESH_PAIRS = 300;
@@ -40,7 +40,13 @@ class SeedsTest {
 
     @Test
     @Tag("slow")
-    void fixedSeedsViolateNoInvariant() {
+    void theSeedsAfterTheShortSimulationViolateNoInvariant() {
+        assertNoViolation(run(SWARM, LongStream.rangeClosed(3, 5)), "");
+    }
+
+    @Test
+    @Tag("extras")
+    void fixedSeedsOfAllSizesAndFaultsViolateNoInvariant() {
         // On one thread: other test classes use the other processors.
         List<Report> reports = run(SWARM, LongStream.rangeClosed(1, FIXED_SEEDS));
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A cluster calms down after each disturbance. `bin/sim --storm` tries thousands. */
-@Tag("slow")
+@Tag("extras")
 class StormTest {
     /** Core that repeats a ping although the member has just answered an earlier one. */
     private static final Mutant UNMOVED_BY_ANSWERS =

@@ -112,7 +112,7 @@ class WireTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("extras")
     void aChangedByteIsRefusedOrMakesAMessage() {
         int accepted = 0;
         for (int seed = 0; seed < 60; seed++) {

@@ -38,7 +38,7 @@ class DevServerTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("extras")
     void aProgramLeadsAgainWithAHigherTokenAfterTheAgentWasKilled() throws Exception {
         Path socket = folder.resolve("socket");
         long startMillis = System.currentTimeMillis();

@@ -44,7 +44,7 @@ class FuzzTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("slow")
+    @Tag("extras")
     void changedInputsDoNoHarm(Target target) throws IOException {
         List<byte[]> corpus = new ArrayList<>();
         for (Path file : target.corpus()) {

@@ -259,7 +259,7 @@ class ConfigurationFileTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("extras")
     void anyChangeOfTheFileIsAcceptedOrReported() {
         String text = Fixtures.text(Fixtures.resource("config/good/everything.json"));
         String typed = "\"'{}[],:0-9.eE \n\t\\ux\u0001tfn#/";

@@ -311,7 +311,7 @@ class ElectionServiceTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("extras")
     void aThousandLargeJoinsNeedNoReadInBetween() throws IOException {
         LineClient client = connect();
         client.send(join(1)).next("selected");
@@ -355,7 +355,7 @@ class ElectionServiceTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("extras")
     void aFlooderThatIsGoneLeavesNoBacklog() throws IOException {
         // Lines for 100 s.
         for (int i = 0; i < 20; i++) {
@@ -372,7 +372,7 @@ class ElectionServiceTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("extras")
     void aProgramThatPingsButNeverReadsIsClosed() throws IOException {
         LineClient client = connect();
         for (int ref = 1; ref < 1000; ref++) {

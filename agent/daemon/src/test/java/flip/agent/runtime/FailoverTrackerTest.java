@@ -237,7 +237,7 @@ class FailoverTrackerTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("extras")
     void thousandsOfDataShareOneBoundedRecord() {
         TrackedCluster large = new TrackedCluster(2100);
 

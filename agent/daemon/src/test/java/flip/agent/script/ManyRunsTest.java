@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** As many {@code down} runs as docs/reference/configuration.md promises, in the memory of an agent. */
-@Tag("slow")
+@Tag("extras")
 class ManyRunsTest {
     @Test
     void theMemoryOfAnAgentSufficesForAllReleases(@TempDir Path place) throws Exception {

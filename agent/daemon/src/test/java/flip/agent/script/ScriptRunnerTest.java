@@ -159,7 +159,7 @@ class ScriptRunnerTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("extras")
     void runsThatCannotBeEndedDoNotKeepOthersFromStarting() throws IOException {
         scripts.with("stuck", "echo stuck").with("mark", ": >marked");
         CountDownLatch never = new CountDownLatch(1);

@@ -57,6 +57,7 @@ class TwinStepsTest {
 
     @Test
     @RunsAlone("has the imported timings")
+    @Tag("extras")
     void bothProgramsLeaveADeadServiceAndComeBack() throws IOException {
         Outcome outcome = run(Steps.step(WEIGHTED, GATEWAY, "DEAD_SERVICE lb1 0 0"));
 
@@ -68,6 +69,7 @@ class TwinStepsTest {
 
     @Test
     @RunsAlone("has the imported timings")
+    @Tag("extras")
     void bothProgramsServeWhenTheFirstToStopReturnsAlone() throws IOException {
         Outcome outcome = run(Steps.step(NOPREEMPT, STORE, "FIRST_RETURNS lb1 0 0"));
 
