@@ -17,9 +17,14 @@ concurrency:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 230
-    env:
-      TIER: ${{ github.event_name == 'schedule' && '--long' || '--all' }}
+    timeout-minutes: 120
+    strategy:
+      fail-fast: false
+      matrix:
+        # A change gets --all. The weekly run has a job for each part of --long, so that none comes near the time limit.
+        part: >-
+          ${{ fromJSON(github.event_name != 'schedule' && '["all"]' ||
+          '["extras", "model", "seeds", "fuzz", "coverage", "elections", "helper", "import", "twin", "guides", "witness", "night", "ansible", "packages", "kernel", "jdk25"]') }}
     steps:
       - uses: actions/checkout@v5
         with:
@@ -35,12 +40,12 @@ jobs:
       - name: Copy the sources for root
         run: sudo cp -R . /srv/flip
       - name: Test
-        run: sudo env "JAVA_HOME=$JAVA_HOME" "JDK25_HOME=$JAVA_HOME_25_X64" "PATH=$PATH" /srv/flip/bin/test "$TIER"
+        run: sudo env "JAVA_HOME=$JAVA_HOME" "JDK25_HOME=$JAVA_HOME_25_X64" "PATH=$PATH" /srv/flip/bin/test ${{ matrix.part != 'all' && '--long ' || '--' }}${{ matrix.part }}
       - name: Keep the reports of tests and coverage
         if: ${{ !cancelled() }}
         uses: actions/upload-artifact@v5
         with:
-          name: reports
+          name: reports-${{ matrix.part }}
           path: |
             /srv/flip/**/target/surefire-reports
             /srv/flip/lab/target/site/jacoco-aggregate
