@@ -45,8 +45,8 @@ public enum KnownOutage {
             "The degraded owner keeps the address until the flap damping of a better server ends, for up to a minute"),
     RELEASE_BACKOFF(
             Kind.FAULT,
-            "A down script has failed several times within a few seconds, and would succeed now",
-            "Each failure doubles the pause before the next try, up to 30 s, even if that server is the next owner"),
+            "A down script has failed several times within a few seconds, on a server that is to serve again",
+            "Each failure doubles the pause before the next try, up to 30 s, and the alive script waits for that try"),
     RELEASE_FAILS_AFTER_FENCE(
             Kind.FAULT,
             "A down script of a system with a fence still fails after that fence, and no other server can serve",

@@ -146,6 +146,7 @@ final class Disk {
         }
         writing = List.of();
         waiting = new ArrayList<>();
+        writtenEpoch = epoch();
         gaplessSinceEpoch = writtenEpoch;
     }
 

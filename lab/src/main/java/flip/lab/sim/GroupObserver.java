@@ -54,7 +54,7 @@ final class GroupObserver {
     private final Map<DatumName, List<Long>> moves = new TreeMap<>();
     private final Map<String, Long> heldDownUntil = new TreeMap<>();
 
-    /** Last moment at which each server passed all checks of each system. */
+    /** Last moment at which each server passed all checks of each system, for long enough to be noticed. */
     private final Table<ServerId, String, Long> passedAt = TreeBasedTable.create();
 
     /** The document that was in force when the disk of each server last worked. */
@@ -91,7 +91,7 @@ final class GroupObserver {
                     .add(spec.steps());
             Map<SimHost, Grade> grades = Maps.toMap(cluster.hosts(), it -> grade(it, spec));
             grades.forEach((host, grade) -> {
-                if (grade == Grade.OK) {
+                if (grade == Grade.OK && host.health().isNoticed(spec.name())) {
                     passedAt.put(host.id(), spec.name(), simulation.nowNanos());
                 }
             });
@@ -270,31 +270,32 @@ final class GroupObserver {
 
         /** A disk that has hung since a former document keeps its server on that one, which may give it the group. */
         private boolean isAwaitedForItsDisk(SimHost host) {
-            return isWithinDiskTimeout(host)
+            return hasHungDisk(host, DISK_TIMEOUT.plus(cluster.longestBinding().multipliedBy(2)))
                     && (awaited().contains(host.id()) || !versionInForce().equals(writableUnder.get(host.id())));
         }
 
         /**
          * A server whose disk hangs cannot confirm that it has released the group. The next owner does without that
-         * confirmation only if it has seen every view since the last one on that disk.
+         * confirmation only if it has seen every view since the last one on that disk. The 10 s of R20 begin with the
+         * view that follows the fault, which takes up to L + g.
          */
         private boolean isAwaitedAfterMissedViews(SimHost host) {
-            return isWithinDiskTimeout(host)
+            return hasHungDisk(host, DISK_TIMEOUT.plus(cluster.longestBinding()))
+                    && spec.kind() != SystemSpec.Kind.REPLICATE
+                    && host.disk().epoch() > 0
                     && best.stream()
                             .anyMatch(it ->
                                     it.disk().hasMissedViewsSince(host.disk().epoch()));
         }
 
-        /** Returns whether the disk of a server hangs, and the server has not had to give way yet (R20). */
-        private boolean isWithinDiskTimeout(SimHost host) {
+        /** Returns whether the disk of a running server hangs, and the last fault is younger than the limit. */
+        private boolean hasHungDisk(SimHost host, Duration limit) {
             return host.isRunning()
                     && host.disk().isStalled()
                     && quorum.isReachable(host)
                     && simulation.nowNanos()
                                     - Math.max(simulation.disturbances().ofCluster(), delayedUntil())
-                            < DISK_TIMEOUT
-                                    .plus(cluster.longestBinding().multipliedBy(2))
-                                    .toNanos();
+                            < limit.toNanos();
         }
 
         private boolean isStuckAfterFence(SimHost host) {
@@ -319,12 +320,10 @@ final class GroupObserver {
             return gradeOf(holder) == Grade.DEGRADED
                     && bestGrade == Grade.OK
                     && simulation.nowNanos() - degradedSince > NEW_FAILURE_TIME.toNanos()
-                    && best.stream().allMatch(it -> it.health().isFlapDamped(spec.name()));
-        }
-
-        private boolean isInReleaseBackoff(SimHost host) {
-            return quorum.isReachable(host)
-                    && !Collections.disjoint(host.scripts().dataInBackoff(), data);
+                    && best.stream().anyMatch(it -> it.health().isFlapDamped(spec.name()))
+                    && best.stream()
+                            .allMatch(
+                                    it -> it.health().isFlapDamped(spec.name()) || readyAt(it) > simulation.nowNanos());
         }
 
         /** Counts the moves away from a server with a failed check. */
@@ -364,7 +363,7 @@ final class GroupObserver {
             if (holders.stream().anyMatch(this::isKeptByFlapDamping)) {
                 return Optional.of(KnownOutage.FLAP_DAMPING);
             }
-            if (cluster.hosts().stream().anyMatch(this::isInReleaseBackoff)) {
+            if (best.stream().anyMatch(it -> !Collections.disjoint(it.scripts().dataInBackoff(), data))) {
                 return Optional.of(KnownOutage.RELEASE_BACKOFF);
             }
             if (cluster.hosts().stream().anyMatch(this::isAwaitedAfterMissedViews)) {

@@ -273,9 +273,17 @@ final class SimHealthChecks {
 
     /** Returns whether this host is in the pause after its latest recovery, which grows with each recovery. */
     boolean isFlapDamped(String system) {
-        // Every other change is a recovery. The agent may have started beside a failure.
+        // At most every other change is a recovery. The agent may have started beside a failure.
         Duration pause = Comparators.min(flapPause((changes.count(system) + 1) / 2), MAX_DAMPING);
-        return simulation.nowNanos() < changedAtNanos(system) + pause.toNanos();
+        long at = changedAt.getOrDefault(system, Disturbances.NEVER);
+        // A pause of the agent delays only a recovery that it had not noticed before.
+        boolean wasUnnoticed = host.resumedAtNanos() - host.lastPauseNanos() < at;
+        return simulation.nowNanos() < (wasUnnoticed ? changedAtNanos(system) : at) + pause.toNanos();
+    }
+
+    /** Returns whether the agent has had the time to notice the last change of the service or interface. */
+    boolean isNoticed(String system) {
+        return simulation.nowNanos() >= changedAt.getOrDefault(system, Disturbances.NEVER);
     }
 
     /** The documented pause after so many failures. */

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flip.lab.e2e.NeedsNamespaces;
 import flip.lab.e2e.Timings;
 import java.util.SplittableRandom;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -23,24 +22,12 @@ class FaultMatrixTest {
         "agent and driver killed, STOP_DRIVER",
         "agent and driver stopped, STOP_DRIVER",
         "server paused for 5000 ms, STOP_DRIVER",
-        "'link cut one way, 4 servers', STOP_DRIVER",
-    })
-    void nothingIsOnTwoServersAndAllIsAsItWasInTheEnd(String name, Setup setup) {
-        assertSurvived(name, setup);
-    }
-
-    @ParameterizedTest(name = "{0}, {1}")
-    @CsvSource({
         "clock stepped forwards, STOP_DRIVER",
         "clock stepped backwards, STOP_SCRIPTS",
         "disk stalled, STOP_DRIVER",
+        "'link cut one way, 4 servers', STOP_DRIVER",
     })
-    @Tag("extras")
-    void theSameHoldsForFaultsOfTheClockAndTheDisk(String name, Setup setup) {
-        assertSurvived(name, setup);
-    }
-
-    private static void assertSurvived(String name, Setup setup) {
+    void nothingIsOnTwoServersAndAllIsAsItWasInTheEnd(String name, Setup setup) {
         FaultScenario scenario = FaultScenarios.all(SCALE).stream()
                 .filter(each -> each.name().equals(name))
                 .findFirst()

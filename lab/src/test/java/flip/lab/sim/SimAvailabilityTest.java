@@ -738,7 +738,7 @@ public class SimAvailabilityTest {
                         () -> brokenBy(SimAvailabilityTest::releaseFailsInQuickSuccession)),
                 new Control(
                         "a server whose disk hangs gives way late",
-                        Mutant.of("flip.membership.ViewLag", "Duration.ofSeconds(10)", "Duration.ofSeconds(22)"),
+                        Mutant.of("flip.membership.ViewLag", "Duration.ofSeconds(10)", "Duration.ofSeconds(19)"),
                         () -> brokenBy(SimAvailabilityTest::standbyReturnsBesideAHungDisk)),
                 new Control(
                         "an address does not follow its leader",
