@@ -68,6 +68,7 @@ class KeyRotationTest {
         fixture.ask("flip", "key", "remove", former);
 
         assertThat(keys("flip1")).hasSameTextualContentAs(keys("flip"));
+        assertThat(fixture.ask("flip1", "key", "list")).contains(added).doesNotContain(former);
 
         fixture.crash("flip2");
         fixture.agents().wipeDisk("flip2");

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -29,7 +28,6 @@ class MissingServersTest {
 
     /** A stranger can fill the buffer, too, with answers to addresses that nobody has. */
     @Test
-    @Tag("extras")
     void aSendBufferFullOfTheirPacketsCostsNoLease() {
         startBesideThem(Timings.TOLERANT);
         fixture.awaitAllUp();

@@ -28,11 +28,13 @@ class MonitoringTest {
     private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
-    void theRulesAreValidAndEachHasItsRunbookEntry() throws IOException {
+    void theRulesAreValidUseKnownMetricsAndHaveRunbookEntries() throws IOException {
         Command.run("promtool", "check", "rules", "--lint-fatal", PrometheusServer.RULES.toString());
 
         String rules = Files.readString(PrometheusServer.RULES);
         String runbook = read("docs/on-call/problems.md");
+        assertThat(matches("`(flip_\\w+)`", read("docs/reference/metrics.md")))
+                .containsAll(matches("(flip_\\w+)", rules));
         assertThat(matches("alert: (\\w+)", rules)).isNotEmpty().allSatisfy(alert -> {
             assertThat(rules).contains("problems.md#" + alert.toLowerCase(Locale.ROOT) + "\n");
             assertThat(runbook).contains("### " + alert + "\n");

@@ -9,13 +9,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Debian always has Perl, so no other test would notice that flip needs it. */
 @NeedsNamespaces
-@Tag("extras")
 class NoPerlTest {
     /** Only the agent sees these mounts: {@code ip netns exec} makes a mount namespace. */
     private static final String HIDE_PERL =
