@@ -16,8 +16,9 @@ concurrency:
 
 jobs:
   test:
+    name: ${{ matrix.part == 'all' && 'test' || matrix.part }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 150
     strategy:
       fail-fast: false
       matrix:
