@@ -239,7 +239,7 @@ final class GroupObserver {
         private long readyAt(SimHost host) {
             if (host.health().isUndecided(spec.name())
                     || paths.leaderOf(spec)
-                            .filter(it -> !it.hasLedFor(FOLLOW_INTERVAL))
+                            .filter(it -> !it.hasLedFor(FOLLOW_INTERVAL) || paths.isResumeDelayed(it))
                             .isPresent()) {
                 return simulation.nowNanos();
             }

@@ -116,6 +116,11 @@ final class PathObserver {
         return spec.supervision().follow().map(leaders::get);
     }
 
+    /** Returns whether a leader has to resume its lock on a restarted agent, while the simulator pauses an elector. */
+    boolean isResumeDelayed(SimProgram.Entry leader) {
+        return leader.isResuming() && electorPausedAt == simulation.nowNanos();
+    }
+
     /** Longest permit that the cluster had to reckon with, at the last observation. */
     Duration longestPermit() {
         return longestPermit;

@@ -181,6 +181,21 @@ public class SimAvailabilityTest {
                 "b");
     }
 
+    /** Found by seed 887424782917. The server a coordinates the elections. */
+    @Test
+    void anAddressReturnsToALeaderThatResumesOnceTheCoordinatorGoesOn() {
+        Stage stage = new Stage(SimConfigs.following(WITH_ARBITER, PATH)).then(20, it -> it.compete(it.b));
+        SimElector coordinator = stage.elections.elector(stage.a).orElseThrow();
+        coordinator.pause(true);
+        stage.b.kill();
+        stage.then(5, it -> it.b.start());
+        assertThat(stage.servers()).isEmpty();
+
+        stage.then(5, it -> coordinator.pause(false));
+
+        assertMovedWithoutExcuse(stage, "b");
+    }
+
     @Test
     void aRestartOfAllAgentsBesideALostServerCostsOnlyMaxTtl() {
         Stage stage = new Stage(WITH_ARBITER)
