@@ -7,6 +7,7 @@ import static flip.lab.e2e.VirtualMacTest.SIX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.gson.Gson;
 import flip.lab.e2e.Proxies.Session;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -125,6 +126,27 @@ class LingerTest {
                     .anyMatch(it -> it.matches("ok +linger .*"))
                     .noneMatch(it -> it.contains("interface lo"));
             assertThat(old.ask()).isEqualTo(FORMER);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    @RunsAlone("Chromium takes all cores while it starts")
+    void theWebUiShowsWhoIsStillFinishingConnections() {
+        prepare("2 min").json().add("admin", new Gson().toJsonTree(Map.of("http", Map.of())));
+        String card = "//li[@aria-label='" + FORMER + "']";
+        try (Browser browser = new Browser(fixture.host(OWNER), fixture.agents().folder())) {
+            start();
+            browser.open("http://127.0.0.1:2280/");
+            try (Session old = lingerWithOneConnection()) {
+                browser.awaitText(card, "still finishing 1 connection");
+                assertThat(old.ask()).isEqualTo(FORMER);
+            }
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(browser.run("return document.body.innerText")
+                                    .getAsString())
+                            .contains(FORMER)
+                            .doesNotContain("still finishing"));
         }
     }
 
