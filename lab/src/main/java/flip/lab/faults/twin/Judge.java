@@ -32,8 +32,7 @@ final class Judge {
         for (String address : outcome.step().layout().addresses()) {
             twoOwners(outcome, address).ifPresent(it -> findings.add(new Finding(Finding.Kind.TWO_OWNERS, it)));
             outage(outcome, address).ifPresent(it -> findings.add(new Finding(Finding.Kind.OUTAGE, it)));
-            silentOutage(outcome.flip(), address)
-                    .ifPresent(it -> findings.add(new Finding(Finding.Kind.SILENT_OUTAGE, it)));
+            silentOutage(outcome, address).ifPresent(it -> findings.add(new Finding(Finding.Kind.SILENT_OUTAGE, it)));
         }
         disruption(outcome).ifPresent(it -> findings.add(new Finding(Finding.Kind.DISRUPTION, it)));
         return findings;
@@ -68,14 +67,34 @@ final class Judge {
         return Times.total(behind).compareTo(MIN_OUTAGE) >= 0 ? Optional.of(behind) : Optional.empty();
     }
 
-    private static Optional<ImmutableRangeSet<Duration>> silentOutage(Observation flip, String address) {
+    private static Optional<ImmutableRangeSet<Duration>> silentOutage(Outcome outcome, String address) {
+        Observation flip = outcome.flip();
         RangeSet<Duration> silent = TreeRangeSet.create(flip.unanswered(address));
         flip.critical().forEach(moment -> silent.remove(Range.singleton(moment)));
-        return flip.running().values().stream()
-                .flatMap(running -> running.intersection(silent).asRanges().stream())
+        return flip.running().keySet().stream()
+                .flatMap(server -> ableToNotice(outcome, server).intersection(silent).asRanges().stream())
                 .filter(it -> Times.length(it).compareTo(MIN_SILENT_OUTAGE) >= 0)
                 .max(Comparator.comparing(Times::length))
                 .map(ImmutableRangeSet::of);
+    }
+
+    /**
+     * Returns when the agent of a server ran, and could notice an outage.
+     *
+     * <p>A server that has won at the store cannot notice that its own switch port falls silent afterwards. It keeps
+     * its carrier, and hears neither its partner nor the store, just as if only those two had failed. In that case it
+     * still serves, so calling this state critical would be a false alarm.
+     */
+    private static ImmutableRangeSet<Duration> ableToNotice(Outcome outcome, String server) {
+        RangeSet<Duration> times =
+                TreeRangeSet.create(outcome.flip().running().getOrDefault(server, ImmutableRangeSet.of()));
+        if (outcome.storeWinner().filter(server::equals).isPresent()) {
+            outcome.step()
+                    .faults(SILENT_PORT)
+                    .filter(it -> it.server().equals(server))
+                    .forEach(it -> times.remove(Range.closed(it.start(), outcome.repairedAt())));
+        }
+        return ImmutableRangeSet.copyOf(times);
     }
 
     private static Optional<ImmutableRangeSet<Duration>> disruption(Outcome outcome) {

@@ -1,6 +1,7 @@
 package flip.lab.faults.twin;
 
 import static flip.lab.faults.twin.ThirdVote.ARBITER;
+import static flip.lab.faults.twin.ThirdVote.STORE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Joiner;
@@ -52,6 +53,19 @@ class JudgeTest {
             """)
     void onlyTheLimitOfTheGatewayAllowsTwoOwners(ThirdVote vote, String faults, String flip, String expected) {
         assertThat(kinds(Steps.outcome(vote, faults, "", flip))).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            CRASH lb2 0 0 + SILENT_PORT lb1 2 0              | off.lb2=0-30 won=lb1 | ''
+            CRASH lb2 0 0 + SILENT_PORT lb1 2 0              | off.lb2=0-30         | SILENT_OUTAGE
+            CRASH lb2 0 0 + CABLE lb1 2 0                    | off.lb2=0-30 won=lb1 | SILENT_OUTAGE
+            CRASH lb2 0 0 + SILENT_PORT lb2 2 0              | off.lb2=0-30 won=lb1 | SILENT_OUTAGE
+            BLOCKED_HEARTBEATS lb1 0 0 + SILENT_PORT lb1 2 0 | won=lb1              | SILENT_OUTAGE
+            """)
+    void onlyAWinnerBehindASilentPortNeedNotNoticeAnOutage(String faults, String flip, String expected) {
+        assertThat(kinds(Steps.outcome(STORE, faults, "none=2-30", "none=2-30 " + flip)))
+                .isEqualTo(expected);
     }
 
     private static String kinds(Outcome outcome) {
