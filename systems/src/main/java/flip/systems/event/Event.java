@@ -64,7 +64,8 @@ public sealed interface Event {
      *
      * @param check id of the check
      * @param failure why the try failed; empty if it passed
-     * @param isSlow whether the try took half of its timeout or more, as under overload
+     * @param isSlow whether the try suggests an overload: it took half of its timeout or more, or got the HTTP status
+     *     429 or 503. The try of a role check is slow only if it timed out
      */
     record Probed(String system, long check, Optional<String> failure, boolean isSlow) implements Report {
         /** A try that ended quickly. */

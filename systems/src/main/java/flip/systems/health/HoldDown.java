@@ -18,8 +18,9 @@ import java.util.TreeMap;
  * hold-down, and keeps what it has for a while. Any other move ends the row, so one server that flaps begins no
  * hold-down.
  *
- * <p>Only slow checks are overruled, because a service that fails at once is dead. A hold-down also ends with a failure
- * of the host, with any order, and when the server gets further data.
+ * <p>Only checks that are slow, or that get the HTTP status 429 or 503, are overruled. After any other failure, the
+ * service is taken for dead. A hold-down also ends with a failure of the host, with any order, and when the server gets
+ * further data.
  */
 public final class HoldDown {
     /** The move with this number within {@link #WINDOW} begins a hold-down, and so does each later one. */
@@ -38,7 +39,7 @@ public final class HoldDown {
 
     /** Sentence for people. */
     public static String sentence(ServerId owner, String system) {
-        return "%s stays on %s for up to %d s, even if its health checks time out, because failed checks have moved it %d times in %d minutes (failover rate limit)"
+        return "%s stays on %s for up to %d s, even if its health checks time out or get a 429 or 503, because failed checks have moved it %d times in %d minutes (failover rate limit)"
                 .formatted(system, owner, LENGTH.toSeconds(), MAX_MOVES, WINDOW.toMinutes());
     }
 

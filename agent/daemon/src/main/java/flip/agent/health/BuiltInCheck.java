@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Health check that needs no program. It may block until its thread is interrupted. */
@@ -88,6 +89,12 @@ public final class BuiltInCheck {
     /** Returns why the status code of an answer fails a check; empty if it passes. */
     static Optional<String> statusFailure(int status, HttpOptions options) {
         return unless(options.accepts(status), "status " + status);
+    }
+
+    /** Returns whether an http check has failed with 429 (Too Many Requests) or 503 (Service Unavailable). */
+    static boolean isBusyStatus(Optional<String> failure) {
+        return IntStream.of(429, 503)
+                .anyMatch(status -> statusFailure(status, HttpOptions.DEFAULT).equals(failure));
     }
 
     private static Optional<String> unless(boolean passes, String reason) {

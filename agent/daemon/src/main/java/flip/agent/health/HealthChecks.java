@@ -115,7 +115,7 @@ public final class HealthChecks {
         SetMultimap<Key, Subscriber> all = LinkedHashMultimap.create();
         for (SystemSpec spec : plan.systems().values()) {
             for (HealthCheck check : plan.healthChecks(spec.name(), self)) {
-                all.put(Key.of(spec, check), new Subscriber(spec.name(), check.id()));
+                all.put(Key.of(spec, check), new Subscriber(spec.name(), check.id(), check.role()));
             }
         }
         return all;

@@ -40,10 +40,19 @@ final class RunningCheck {
         this.attempt = attempt;
     }
 
+    /** What a try shows about the load of the service. */
+    enum Load {
+        NORMAL,
+        /** The try took half of its timeout or more, or the service answered that it is busy. */
+        HIGH,
+        /** No answer came within the timeout. */
+        TIMED_OUT
+    }
+
     /** Takes the result of each try. It must not block. */
     interface Listener {
         /** See {@link flip.systems.event.Event.Probed}. */
-        void tried(Optional<String> failure, boolean isSlow);
+        void tried(Optional<String> failure, Load load);
     }
 
     /** Begins the tries after a delay. */
@@ -71,17 +80,22 @@ final class RunningCheck {
         Threads.reportIfFails(tryOnce().thenAccept(failure -> {
             try {
                 if (!stopped) {
-                    results.tried(
-                            failure,
-                            isBlocked
-                                    || System.nanoTime() - startNanos
-                                            >= check.timeout().toNanos() / 2);
+                    results.tried(failure, isBlocked ? Load.TIMED_OUT : load(failure, System.nanoTime() - startNanos));
                     Latency.CHECK.recordSince(startNanos);
                 }
             } finally {
                 schedule(nextDue(dueNanos, startNanos, failure.isPresent()), results);
             }
         }));
+    }
+
+    private Load load(Optional<String> failure, long tookNanos) {
+        long timeoutNanos = check.timeout().toNanos();
+        if (tookNanos >= timeoutNanos) {
+            return Load.TIMED_OUT;
+        }
+        boolean isBusy = check.kind() == HealthCheck.Kind.HTTP && BuiltInCheck.isBusyStatus(failure);
+        return isBusy || tookNanos >= timeoutNanos / 2 ? Load.HIGH : Load.NORMAL;
     }
 
     /**

@@ -2,6 +2,7 @@ package flip.agent.health;
 
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Sets;
+import flip.agent.health.RunningCheck.Load;
 import flip.systems.event.Event;
 import java.util.Optional;
 import java.util.Set;
@@ -10,7 +11,7 @@ import java.util.function.Consumer;
 /** The checks of systems that get the results of one {@link RunningCheck}. Thread-safe. */
 final class Subscribers {
     /** A check of a system, by {@link flip.systems.catalog.HealthCheck#id}. */
-    record Subscriber(String system, long check) {}
+    record Subscriber(String system, long check, boolean isRoleCheck) {}
 
     private final Consumer<Event> node;
     private ImmutableSet<Subscriber> all = ImmutableSet.of();
@@ -26,7 +27,7 @@ final class Subscribers {
      */
     synchronized void set(Set<Subscriber> next) {
         if (hasPassed) {
-            Sets.difference(next, all).forEach(it -> submit(it, Optional.empty(), false));
+            Sets.difference(next, all).forEach(it -> submit(it, Optional.empty(), Load.NORMAL));
         }
         all = ImmutableSet.copyOf(next);
     }
@@ -36,12 +37,14 @@ final class Subscribers {
     }
 
     /** Passes the result of a try on. Does not block. */
-    synchronized void publish(Optional<String> failure, boolean isSlow) {
+    synchronized void publish(Optional<String> failure, Load load) {
         hasPassed = failure.isEmpty();
-        all.forEach(it -> submit(it, failure, isSlow));
+        all.forEach(it -> submit(it, failure, load));
     }
 
-    private void submit(Subscriber subscriber, Optional<String> failure, boolean isSlow) {
+    private void submit(Subscriber subscriber, Optional<String> failure, Load load) {
+        // For a role check, every answer counts as it is: Patroni, for one, says "I am a replica" with a 503.
+        boolean isSlow = subscriber.isRoleCheck() ? load == Load.TIMED_OUT : load != Load.NORMAL;
         node.accept(new Event.Probed(subscriber.system(), subscriber.check(), failure, isSlow));
     }
 }

@@ -97,7 +97,7 @@ class HealthCheckTest {
 
         RunningCheck running =
                 new RunningCheck(check(Kind.FILE, "/x", Duration.ofMillis(20)), Optional::empty, answer::join);
-        running.start(Duration.ZERO, (failure, isSlow) -> results.add(failure));
+        running.start(Duration.ZERO, (failure, load) -> results.add(failure));
         await().until(() -> results.contains(Optional.of("8 earlier runs of this check still hang")));
         answer.complete(Optional.empty());
 
@@ -119,7 +119,7 @@ class HealthCheckTest {
 
         RunningCheck running =
                 new RunningCheck(check(Kind.FILE, "/x", Duration.ofMillis(20)), preparation, Optional::empty);
-        running.start(Duration.ZERO, (failure, isSlow) -> results.add(failure));
+        running.start(Duration.ZERO, (failure, load) -> results.add(failure));
 
         await().until(() -> results.contains(Optional.<String>empty()));
         running.stop();
@@ -138,7 +138,7 @@ class HealthCheckTest {
             return answer.join();
         });
 
-        running.start(Duration.ZERO, (failure, isSlow) -> results.add(failure));
+        running.start(Duration.ZERO, (failure, load) -> results.add(failure));
 
         await().during(frequent.interval().multipliedBy(30)).until(() -> tries.get() == 1);
         answer.complete(Optional.empty());

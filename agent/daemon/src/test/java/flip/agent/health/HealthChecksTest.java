@@ -1,9 +1,11 @@
 package flip.agent.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.collect.ImmutableSortedSet;
+import com.sun.net.httpserver.HttpServer;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
@@ -17,12 +19,15 @@ import flip.systems.command.NewCheck;
 import flip.systems.event.Event;
 import flip.systems.placement.Plan;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
@@ -144,6 +149,32 @@ class HealthChecksTest {
         await().until(() -> !results.isEmpty());
         assertThat(results.element().failure()).isPresent();
         assertThat(results.element().isSlow()).isEqualTo(isSlow);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"429, true", "503, true", "500, false"})
+    void aServiceThatAsksForPatienceCountsAsSlowExceptInARoleCheck(int status, boolean isSlow) throws IOException {
+        HttpServer service = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        service.createContext("/", exchange -> {
+            exchange.sendResponseHeaders(status, -1);
+            exchange.close();
+        });
+        service.start();
+        try {
+            String check = "{\"http\": \"http://localhost:%d/\", \"timeout\": \"1 min\", \"role\": %b}";
+            int port = service.getAddress().getPort();
+            configure(check.formatted(port, false), check.formatted(port, true));
+
+            checks.use(context.plan());
+
+            await().until(() -> results.size() >= 2);
+            assertThat(results)
+                    .allMatch(it -> it.failure().equals(Optional.of("status " + status)))
+                    .extracting(Event.Probed::system, Event.Probed::isSlow)
+                    .containsOnly(tuple("one", isSlow), tuple("two", false));
+        } finally {
+            service.stop(0);
+        }
     }
 
     private static String check(String command, int penalty) {
