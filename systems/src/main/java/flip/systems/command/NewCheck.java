@@ -8,7 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A health check that a new configuration brings. It is tried first: a mistyped one would make all servers unfit.
+ * A health check that a new configuration brings. It is tried first: a mistyped one would make all servers unfit, or
+ * leave no primary.
  *
  * @param spec its system
  * @param index position among the checks of that system
@@ -19,8 +20,8 @@ public record NewCheck(SystemSpec spec, int index) {
     }
 
     /**
-     * Finds the checks to try, at most {@link Message.ValidationResult#MAX_FAILED_CHECKS}. A role check fails on most
-     * servers, and so may each check of a system that follows a leader. These are left out.
+     * Finds the checks to try, at most {@link Message.ValidationResult#MAX_FAILED_CHECKS}. The checks of a system that
+     * follows a leader are left out, because its service may run only where the leader is.
      */
     public static List<NewCheck> between(ClusterSpec before, ClusterSpec next) {
         List<NewCheck> found = new ArrayList<>();
@@ -30,7 +31,7 @@ public record NewCheck(SystemSpec spec, int index) {
                     former == null ? List.of() : former.supervision().health();
             for (int index = 0; index < spec.supervision().health().size(); index++) {
                 HealthCheck check = spec.supervision().health().get(index);
-                if (!check.role() && !spec.isFollower() && known.stream().noneMatch(it -> covers(it, check))) {
+                if (!spec.isFollower() && known.stream().noneMatch(it -> covers(it, check))) {
                     found.add(new NewCheck(spec, index));
                 }
             }
@@ -45,7 +46,7 @@ public record NewCheck(SystemSpec spec, int index) {
                 && former.exists() == later.exists()
                 && former.http().equals(later.http())
                 && former.user().equals(later.user())
-                && !former.role()
+                && former.role() == later.role()
                 && former.timeout().compareTo(later.timeout()) <= 0
                 && former.failure().compareTo(later.failure()) >= 0;
     }

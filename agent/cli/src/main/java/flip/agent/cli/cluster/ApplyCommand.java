@@ -27,7 +27,8 @@ import picocli.CommandLine.Parameters;
                     + " affected.",
             "For a risky change, --yes is not enough: you must confirm it at the prompt, or use --force. A"
                     + " change is risky if it removes an address, a job or a server, weakens the protection against"
-                    + " split brain, or adds a health check that fails on every server."
+                    + " split brain, or adds a health check that fails on every server, or a role check that"
+                    + " fails on the present owner."
         },
         footer = {"  flip apply", "  flip config > new.json", "  flip apply new.json"})
 final class ApplyCommand implements Callable<Integer> {

@@ -2,7 +2,10 @@ package flip.agent.control.change;
 
 import com.google.common.collect.EvictingQueue;
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import flip.agent.api.AgentUnavailableException;
 import flip.agent.api.EventCode;
 import flip.agent.config.AgreedSpecReader;
@@ -19,7 +22,9 @@ import flip.membership.protocol.Roster;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.SystemSpec;
 import flip.systems.command.NewCheck;
+import flip.systems.placement.Placement;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Collections;
@@ -69,9 +74,9 @@ public final class ClusterValidator {
      * A new health check that has failed its trial.
      *
      * @param reason why it fails on the first of the servers
-     * @param everywhere whether it has failed on each server that has tried it
+     * @param isFatal whether it has failed on each server that has tried it; for a role check, on each present owner
      */
-    public record FailedCheck(NewCheck check, List<ServerId> servers, String reason, boolean everywhere) {}
+    public record FailedCheck(NewCheck check, List<ServerId> servers, String reason, boolean isFatal) {}
 
     private record Answer(ServerId server, Message.ValidationResult result) {}
 
@@ -113,7 +118,7 @@ public final class ClusterValidator {
         Optional<String> refusal = whyQuorumIsLost(agreed, servers)
                 .or(() -> host.whyNotOffered(agreed.clusterSpec(), next))
                 .or(() -> whyNoPathIsLeft(servers));
-        return refusal.map(Result::refused).orElseGet(() -> ask(asked, agreed.clusterSpec(), next));
+        return refusal.map(Result::refused).orElseGet(() -> ask(asked, agreed, next));
     }
 
     /** A firewall may block a new address or port. Without a quorum, nobody could undo the change. */
@@ -162,7 +167,8 @@ public final class ClusterValidator {
                 .isPresent();
     }
 
-    private Result ask(Set<ServerId> servers, ClusterSpec before, ClusterSpec next) {
+    private Result ask(Set<ServerId> servers, Agreed agreed, ClusterSpec next) {
+        ClusterSpec before = agreed.clusterSpec();
         List<NewCheck> checks = NewCheck.between(before, next);
         Set<ServerId> silent = new TreeSet<>(servers);
         Map<ServerId, List<Message.FailedCheck>> failuresByServer = new TreeMap<>();
@@ -202,7 +208,7 @@ public final class ClusterValidator {
                 Optional.empty(),
                 List.copyOf(silent),
                 checks.stream()
-                        .flatMap(it -> failure(it, failuresByServer).stream())
+                        .flatMap(it -> failure(it, agreed, failuresByServer).stream())
                         .toList());
     }
 
@@ -214,17 +220,41 @@ public final class ClusterValidator {
     }
 
     private static Optional<FailedCheck> failure(
-            NewCheck check, Map<ServerId, List<Message.FailedCheck>> failuresByServer) {
+            NewCheck check, Agreed agreed, Map<ServerId, List<Message.FailedCheck>> failuresByServer) {
         Map<ServerId, List<Message.FailedCheck>> carriers =
                 Maps.filterKeys(failuresByServer, check.spec().servers()::contains);
         Map<ServerId, String> reasons = new TreeMap<>();
         carriers.forEach((server, failed) -> failed.stream()
                 .filter(it -> it.system().equals(check.spec().name()) && it.index() == check.index())
                 .forEach(it -> reasons.put(server, TextSanitizer.printable(it.reason()))));
+        if (!check.check().role()) {
+            return failure(check, reasons, reasons.size() == carriers.size());
+        }
+        // A role check has to fail on a replica, so only the owners count.
+        Set<ServerId> owners =
+                Sets.intersection(carriers.keySet(), owners(check.spec().name(), agreed));
+        if (owners.isEmpty()) {
+            // Without an owner, nothing can be lost, and the operator may be about to promote a replica.
+            return failure(check, reasons, false).filter(it -> reasons.size() == carriers.size());
+        }
+        return failure(
+                check,
+                Maps.filterKeys(reasons, owners::contains),
+                reasons.keySet().containsAll(owners));
+    }
+
+    private static Optional<FailedCheck> failure(NewCheck check, Map<ServerId, String> reasons, boolean isFatal) {
         return reasons.values().stream()
                 .findFirst()
-                .map(reason -> new FailedCheck(
-                        check, List.copyOf(reasons.keySet()), reason, reasons.size() == carriers.size()));
+                .map(reason -> new FailedCheck(check, List.copyOf(reasons.keySet()), reason, isFatal));
+    }
+
+    private static Set<ServerId> owners(String system, Agreed agreed) {
+        SystemSpec spec = agreed.clusterSpec().systems().get(system);
+        return spec == null
+                ? Set.of()
+                : ImmutableSet.copyOf(
+                        Iterables.concat(Placement.of(spec, agreed.view()).values()));
     }
 
     private void send(Set<ServerId> servers, ClusterSpec next, BlockingQueue<Answer> answers) {

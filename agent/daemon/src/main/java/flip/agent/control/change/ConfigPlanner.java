@@ -82,7 +82,7 @@ public final class ConfigPlanner {
             throw new RefusedChangeException(name + " " + checked.refusal().get());
         }
         Optional<FailedCheck> fatal =
-                checked.failedChecks().stream().filter(FailedCheck::everywhere).findFirst();
+                checked.failedChecks().stream().filter(FailedCheck::isFatal).findFirst();
         if (fatal.isPresent() && trigger != Trigger.FORCE) {
             throw new RefusedChangeException(name + " " + clause(fatal.get())
                     + ". Correct the check, or start the service. To apply it anyway, "
@@ -164,13 +164,19 @@ public final class ConfigPlanner {
 
     private static String clause(FailedCheck failed) {
         HealthCheck check = failed.check().check();
-        return "makes %s %s for %s: the new check `%s` fails there: %s"
-                .formatted(
-                        ConfigDifferences.sentence(Lists.transform(failed.servers(), ServerId::value)),
-                        check.failure() == Fitness.AVOIDED ? "deprioritized" : "unhealthy",
-                        failed.check().spec().name(),
-                        check,
-                        failed.reason());
+        String system = failed.check().spec().name();
+        String servers = ConfigDifferences.sentence(Lists.transform(failed.servers(), ServerId::value));
+        String effect;
+        if (!check.role()) {
+            effect = "makes %s %s for %s"
+                    .formatted(servers, check.failure() == Fitness.AVOIDED ? "deprioritized" : "unhealthy", system);
+        } else if (failed.isFatal()) {
+            effect = "takes system %s away from %s".formatted(system, servers);
+        } else {
+            effect = "finds no primary of system %s on %s".formatted(system, servers);
+        }
+        return "%s: the new %s `%s` fails there: %s"
+                .formatted(effect, check.role() ? "role check" : "check", check, failed.reason());
     }
 
     private static String clause(Risk.Kind kind, String subjects) {

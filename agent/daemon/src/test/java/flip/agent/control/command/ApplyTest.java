@@ -3,10 +3,16 @@ package flip.agent.control.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Maps;
 import com.google.gson.JsonPrimitive;
 import flip.agent.api.CommandResponse;
 import flip.agent.config.AgreedSpecReader;
+import flip.membership.protocol.HealthCondition;
+import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.ServiceRole;
 import flip.systems.placement.DocumentDraft;
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -20,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code flip apply} and its short cuts: the effect of a change decides. Texts have apostrophes for quotes. */
 class ApplyTest {
@@ -228,11 +235,67 @@ class ApplyTest {
                 .contains("makes b deprioritized for ip");
     }
 
+    /** Puts a role check in force that passes only on b, and returns the same file with a typing error in it. */
+    private String withMistypedRoleCheck() {
+        String file = withCheck(", 'role': true");
+        apply(file, true);
+        cluster.conditions = ImmutableSortedMap.of(
+                new ServerId("a"), reporting(ServiceRole.STANDBY), new ServerId("b"), reporting(ServiceRole.PRIMARY));
+        return file.replace(":81", ":18");
+    }
+
+    private static ServerConditions reporting(ServiceRole role) {
+        return new ServerConditions(
+                ImmutableSortedMap.of("ip", HealthCondition.FIT.withRole(role)),
+                ImmutableSortedSet.of(),
+                ImmutableSortedSet.of());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a b", "b"})
+    void aNewRoleCheckThatFailsOnTheOwnerNeedsForce(String failing) {
+        String file = withMistypedRoleCheck();
+        cluster.failing = Set.of(failing.split(" "));
+
+        assertThatThrownBy(() -> apply(file, false))
+                .hasMessageContainingAll(
+                        "takes system ip away from b", "tcp 127.0.0.1:18", "Connection refused", "--force");
+        assertThat(apply(file, true).warnings()).singleElement().asString().contains("away from b");
+    }
+
     @Test
-    void checksThatMayFailOnAStandbyAreNotTried() {
+    void aNewRoleCheckMayFailOnAReplica() {
+        String file = withMistypedRoleCheck();
+        cluster.failing = Set.of("a");
+
+        assertThat(apply(file, false).warnings()).isEmpty();
+    }
+
+    @Test
+    void aRoleCheckCanBeTunedWhileItFails() {
+        withMistypedRoleCheck();
         cluster.failing = Set.of("a", "b");
 
-        assertThat(apply(withCheck(", 'role': true"), false).outcome()).isEqualTo(CommandResponse.DONE);
+        assertThat(apply(withCheck(", 'role': true, 'fall': 9"), false).warnings())
+                .isEmpty();
+    }
+
+    @Test
+    void withoutAnOwnerARoleCheckThatPassesNowhereIsAWarning() {
+        String file = withMistypedRoleCheck();
+        cluster.conditions = Maps.transformValues(cluster.conditions, it -> reporting(ServiceRole.STANDBY));
+        cluster.failing = Set.of("a", "b");
+
+        assertThat(apply(file, false).warnings())
+                .singleElement()
+                .asString()
+                .contains("finds no primary of system ip on a, b");
+    }
+
+    @Test
+    void theChecksOfASystemThatFollowsALeaderAreNotTried() {
+        cluster.failing = Set.of("a", "b");
+
         assertThat(apply(withCheck("").replace("'driver'", "'follow': '/db', 'driver'"), false)
                         .outcome())
                 .isEqualTo(CommandResponse.DONE);
