@@ -8,6 +8,7 @@ import flip.agent.helper.io.DriverLock;
 import flip.agent.helper.io.Log;
 import flip.agent.helper.net.AddressManager;
 import flip.agent.helper.net.AnnouncementScheduler;
+import flip.agent.helper.net.ConnectionKiller;
 import flip.agent.helper.net.NoSuchInterfaceException;
 import flip.agent.helper.net.VirtualAddress;
 import flip.agent.kernel.AddressKey;

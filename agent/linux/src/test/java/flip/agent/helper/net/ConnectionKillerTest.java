@@ -1,4 +1,4 @@
-package flip.agent.helper.driver;
+package flip.agent.helper.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;

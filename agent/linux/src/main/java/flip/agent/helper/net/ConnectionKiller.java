@@ -1,7 +1,6 @@
-package flip.agent.helper.driver;
+package flip.agent.helper.net;
 
 import flip.agent.helper.io.Log;
-import flip.agent.helper.net.ArrivalCleaner;
 import flip.agent.kernel.Conntrack;
 import flip.agent.kernel.Kernel;
 import flip.agent.kernel.SockDiag;
