@@ -28,7 +28,7 @@ class ClaimFloodTest {
                 watch.say("watch ip 10.8.%d.%d {\"interface\": \"eth0\"}".formatted(each / 256, each % 256));
             }
             watch.say("echo");
-            assertThat(List.of(watch.next(), watch.next())).containsExactly("hello 1 expect", "echo");
+            assertThat(List.of(watch.next(), watch.next())).containsExactly("hello 1 expect yield", "echo");
 
             long begun = System.nanoTime();
             flood(new RivalHost(lab.host("other")));

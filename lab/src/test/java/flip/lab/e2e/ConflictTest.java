@@ -105,6 +105,12 @@ class ConflictTest {
                         .contains(" " + kind + " "));
     }
 
+    /** Waits until flip1 has seen the end of {@code alive}, because only then does its watch get the address. */
+    private void awaitHeld() {
+        fixture.awaitStatus(
+                "flip1", status -> status.here(ClusterFile.SYSTEM, FIRST).equals("alive"));
+    }
+
     private static InetAddress address(String text) {
         return InetAddresses.forString(text);
     }
@@ -183,6 +189,60 @@ class ConflictTest {
             healAgent("flip1");
             awaitDocumented();
         }
+    }
+
+    @Test
+    void theWatchOfAHungAgentYieldsToItsSuccessor() {
+        documented("scripts");
+        awaitHeld();
+        Daemon agent = fixture.agents().agent("flip1");
+
+        long hung = System.nanoTime();
+        agent.signal(Daemon.STOP);
+        fixture.awaitTable(FLIP_HAS_BOTH);
+        System.out.printf(
+                "hung agent: %s was on two servers for %d ms%n",
+                FIRST,
+                fixture.lab()
+                        .timeline()
+                        .onSeveral(FIRST, hung, System.nanoTime())
+                        .toMillis());
+        fixture.awaitAnswer(FIRST, "flip");
+
+        agent.signal(Daemon.CONTINUE);
+        awaitLine(hardware("flip") + ", while this agent hung and had no lease, so the address watch removed it");
+        awaitDocumented();
+    }
+
+    /** No other server can take over here, so the agent is still the owner when it wakes. */
+    @Test
+    @Tag("extras")
+    void aHungAgentLosesItsAddressOnlyAfterItsLeaseAndServesAgainWhenItWakes() {
+        fixture.cluster(List.of("flip1", "stranger"), List.of(FIRST), hosts -> {
+            ClusterFile file = ClusterFile.bare(Timings.TOLERANT);
+            file.server(hosts.server("flip1"), true);
+            file.addresses(FIRST);
+            return file;
+        });
+        Daemon agent = fixture.agents().start("flip1");
+        fixture.awaitAnswer(FIRST, "flip1");
+        awaitHeld();
+        awaitWatch(FIRST);
+        RivalHost stranger = new RivalHost(fixture.host("stranger"));
+
+        agent.signal(Daemon.STOP);
+        fixture.assertNothingMoves();
+        stranger.claims(address(FIRST));
+        awaitHolders(FIRST);
+        agent.signal(Daemon.CONTINUE);
+        fixture.awaitAnswer(FIRST, "flip1");
+
+        fixture.disableLeaseExpiry();
+        fixture.assertNothingMovesFor(Timings.TOLERANT.pingTimeout()); // The former lease is over.
+        agent.signal(Daemon.STOP);
+        stranger.claims(address(FIRST));
+        fixture.assertNothingMovesFor(Timings.TOLERANT.pingTimeout());
+        agent.signal(Daemon.CONTINUE);
     }
 
     @Test

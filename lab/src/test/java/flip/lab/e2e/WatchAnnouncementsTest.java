@@ -126,7 +126,7 @@ class WatchAnnouncementsTest {
     private DriverSession watch() {
         DriverSession watch = DriverSession.watch(one(), Map.of());
         watches.add(watch);
-        assertThat(watch.next()).isEqualTo("hello 1 expect");
+        assertThat(watch.next()).isEqualTo("hello 1 expect yield");
         return watch;
     }
 

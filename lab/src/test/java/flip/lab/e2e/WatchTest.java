@@ -1,10 +1,16 @@
 package flip.lab.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.net.InetAddresses;
+import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +18,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -48,7 +56,7 @@ class WatchTest {
     private DriverSession start(Map<String, String> environment) {
         DriverSession watch = DriverSession.watch(one(), environment);
         watches.add(watch);
-        assertThat(watch.next()).isEqualTo("hello 1 expect");
+        assertThat(watch.next()).isEqualTo("hello 1 expect yield");
         return watch;
     }
 
@@ -79,6 +87,48 @@ class WatchTest {
                 .until(() -> one().namespace()
                         .ip("route", "show", "dev", Host.INTERFACE)
                         .contains("198.51.100.0/24"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {ADDRESS, SIX})
+    @Tag("extras")
+    @Timeout(60)
+    @RunsAlone("The watch has only 100 ms to reset connections.")
+    void aYieldedAddressGoesWithItsConnections(String held) throws IOException {
+        holds(held + (held.equals(SIX) ? "/64" : "/24"));
+        DriverSession watch = start(Map.of());
+        watch.say("yield ip " + held + " " + ON_ETH0);
+        watch.awaitHeard();
+        InetSocketAddress at = new InetSocketAddress(held, 7777);
+        try (ServerSocketChannel server =
+                        one().namespace().call(() -> ServerSocketChannel.open().bind(at));
+                SocketChannel client = lab.hosts().client().namespace().call(() -> SocketChannel.open(at));
+                SocketChannel accepted = server.accept()) {
+            assertThat(accepted.isConnected()).isTrue();
+
+            stranger.claims(address(held));
+
+            assertThatThrownBy(() -> client.read(ByteBuffer.allocate(1))).hasMessage("Connection reset");
+        }
+        await().atMost(DriverSession.TIMEOUT).until(() -> watch.next().startsWith("yielded ip " + held));
+        assertThat(one().namespace().ip("addr", "show", "to", held)).isEmpty();
+    }
+
+    @Test
+    @Tag("extras")
+    void aYieldedAddressTakesItsRulesAlongButNoOtherAddress() {
+        holds("10.7.0.1/24");
+        holds("10.7.0.2/24");
+        DriverSession watch = start(Map.of());
+        watch.say("yield ip 10.7.0.1/24 {\"interface\": \"eth0\", \"rules\": \"table 77\"}");
+        await().atMost(DriverSession.TIMEOUT)
+                .until(() -> one().namespace().ip("rule").contains("lookup 77"));
+
+        stranger.claims(address("10.7.0.1"));
+
+        await().atMost(DriverSession.TIMEOUT).until(() -> watch.next().startsWith("yielded ip 10.7.0.1/24"));
+        assertThat(one().namespace().ip("rule")).doesNotContain("lookup 77");
+        assertThat(one().namespace().ip("addr")).contains("10.7.0.2/24").doesNotContain("10.7.0.1/");
     }
 
     @Test

@@ -167,6 +167,10 @@ public record Guarantees(ImmutableList<String> sentences) {
         } else if (hasKernelLease(spec)) {
             killed = "If the owner's agent or driver is killed or hangs: no, because the kernel lease blocks the"
                     + " address";
+        } else if (WatchedAddresses.isAll(spec)
+                && WatchedAddresses.isYieldedByWatch(spec.conflict(), spec.firstStep())) {
+            killed += ". If it only hangs and ARP still gets through, the address watch removes the address when it"
+                    + " hears the other server announce it";
         }
         String cutOff = "If the owner is cut off from the others: ";
         if (spec.policy() == SystemSpec.NoQuorumPolicy.FREEZE) {

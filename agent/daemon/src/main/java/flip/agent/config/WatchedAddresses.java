@@ -11,6 +11,7 @@ import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.Datum;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
 import java.net.InetAddress;
@@ -112,6 +113,17 @@ public final class WatchedAddresses {
     /** Tells whether a script or driver that comes with flip holds the addresses of a system. */
     public static boolean isBuiltIn(SystemSpec spec) {
         return AddressSystems.isTool(spec.firstStep().name(Verb.ALIVE));
+    }
+
+    /**
+     * Tells whether the watch may remove an address in the place of a hung agent. It knows only how to undo
+     * {@code ip_up}, and must not bypass a {@code down} script of the user. A driver releases by itself.
+     */
+    public static boolean isYieldedByWatch(SystemSpec.Conflict conflict, ResourceAgent holder) {
+        return conflict == SystemSpec.Conflict.YIELD
+                && holder instanceof ResourceAgent.Scripts scripts
+                && AddressSystems.isTool(scripts.alive())
+                && AddressSystems.isShipped(scripts.down());
     }
 
     /** Returns a config for the watch. For a program of the user, {@code mac} names no link of flip. */

@@ -90,6 +90,15 @@ public sealed interface DriverMessage {
     /** Somebody removed an address that the watch observes. */
     record Gone(String system, String datum) implements DriverMessage {}
 
+    /**
+     * The watch has removed an address that the host with that hardware address claimed, because the agent did not
+     * answer.
+     */
+    record Yielded(String system, String datum, String hardware) implements DriverMessage {}
+
+    /** The watch asks whether the agent still works. */
+    record Ping() implements DriverMessage {}
+
     /** The watch hears nobody on an interface. */
     record Deaf(String networkInterface, String reason) implements DriverMessage {}
 
@@ -151,6 +160,10 @@ public sealed interface DriverMessage {
                     "used (\\S+) (\\S+) ([0-9a-f:]{17})",
                     line -> new Used(name(line, 1), name(line, 2), line.group(3))),
             Syntax.of("gone (\\S+) (\\S+)", line -> new Gone(name(line, 1), name(line, 2))),
+            Syntax.of(
+                    "yielded (\\S+) (\\S+) ([0-9a-f:]{17})",
+                    line -> new Yielded(name(line, 1), name(line, 2), line.group(3))),
+            Syntax.of("ping", line -> new Ping()),
             Syntax.of("deaf (\\S+)(?: (.*))?", line -> new Deaf(line.group(1), rest(line, 2))),
             Syntax.of("hears (\\S+)", line -> new Hears(line.group(1))));
 

@@ -14,6 +14,7 @@ import flip.agent.os.PercentEncoding;
 import flip.agent.script.ProcessThreads;
 import flip.agent.script.ScriptResolver;
 import flip.agent.telemetry.Events;
+import flip.systems.catalog.Step;
 import flip.systems.event.Event;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -31,8 +33,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The watch on the addresses that this server holds. It is a resident program that notices when another host claims one
- * of them, or when one is gone, and that announces them again (docs/reference/watch.md). Where it cannot run,
- * everything else goes on. No method waits for it.
+ * of them, or when one is gone, and that announces them again (docs/reference/watch.md). While the agent hangs, it
+ * removes the addresses that it was allowed to yield, as soon as another server has taken them over. Where it cannot
+ * run, everything else goes on. No method waits for it.
  */
 public final class AddressWatch implements AutoCloseable {
     /** Looked up like a script. */
@@ -42,6 +45,9 @@ public final class AddressWatch implements AutoCloseable {
 
     /** A request, and the word in {@code hello} by which a watch offers it. */
     private static final String EXPECT = "expect";
+
+    /** Likewise a request, and a word in {@code hello}. */
+    private static final String YIELD = "yield";
 
     /** Time between two polls, which test whether the watch answers. */
     private static final Duration POLL_PERIOD = Duration.ofSeconds(5);
@@ -65,8 +71,8 @@ public final class AddressWatch implements AutoCloseable {
     // The fields below are guarded by the supervisor.
     private final List<ResidentProgram.Directive> directives = new ArrayList<>();
 
-    /** Lines that name the watched addresses, by system and datum. */
-    private final Map<String, String> watched = new TreeMap<>();
+    /** The watched addresses, by system and datum. */
+    private final Map<String, Watched> watched = new TreeMap<>();
 
     /** Lines that name the addresses that scripts are adding, by system and datum. */
     private final Map<String, String> expected = new TreeMap<>();
@@ -76,11 +82,13 @@ public final class AddressWatch implements AutoCloseable {
 
     private Consumer<Event> node = event -> {};
     private Runnable linkListener = () -> {};
+    private Executor nodeLoop = task -> {};
     private String neighbours = NO_NEIGHBOURS;
     private boolean wanted;
     private volatile boolean ready;
     private boolean isLeaseAsked;
     private boolean offersExpect;
+    private boolean offersYield;
 
     /** End of the permission to announce. Empty before it is known. */
     private Optional<Long> leaseUntilNanos = Optional.empty();
@@ -90,6 +98,8 @@ public final class AddressWatch implements AutoCloseable {
 
     /** Reason why the watch does not run although it should. */
     private Optional<String> problem = Optional.empty();
+
+    private record Watched(String configJson, boolean yields) {}
 
     private record Question(String line, long askedNanos, Consumer<Optional<String>> answer) {}
 
@@ -117,6 +127,14 @@ public final class AddressWatch implements AutoCloseable {
     /** Sets the listener for rivals, and for addresses that are gone. It must not block. */
     public void setEventListener(Consumer<Event> listener) {
         change(() -> node = listener);
+    }
+
+    /**
+     * Sets the thread that answers when the watch asks whether the agent works. That must be the thread of the node,
+     * because the agent releases nothing while it hangs, even if all other threads run.
+     */
+    public void setNodeLoop(Executor loop) {
+        change(() -> nodeLoop = loop);
     }
 
     /** Sets the listener for possible changes of an interface of this host. It must not block. */
@@ -155,20 +173,42 @@ public final class AddressWatch implements AutoCloseable {
         String name = name(system, datum);
         change(() -> {
             if (expected.remove(name) != null && offersExpect) {
-                send(watched.getOrDefault(name, "unwatch " + name));
+                send(watchLine(name));
             }
         });
     }
 
-    /** Watches an address that is held here. Its config names the interface. */
+    /** Watches an address that is held here, and that the watch never removes. Its config names the interface. */
     public void watch(String system, String datum, String configJson) {
+        watch(system, datum, configJson, false);
+    }
+
+    /**
+     * Watches an address that is held here.
+     *
+     * @param yields whether the watch removes the address if another host claims it while the lease is over and the
+     *     agent hangs
+     */
+    public void watch(String system, String datum, String configJson, boolean yields) {
         String name = name(system, datum);
-        String line = "watch " + name + " " + configJson;
         change(() -> {
             expected.remove(name);
-            watched.put(name, line);
-            send(line);
+            watched.put(name, new Watched(configJson, yields));
+            if (yields && offersYield) { // The watch must not judge by a lease that it asked for long ago.
+                isLeaseAsked = true;
+                sendLease(System.nanoTime());
+            }
+            send(watchLine(name));
         });
+    }
+
+    /** Returns the request that tells the watch whether, and how, to watch an address. */
+    private String watchLine(String name) {
+        Watched it = watched.get(name);
+        if (it == null) {
+            return "unwatch " + name;
+        }
+        return (it.yields() && offersYield ? YIELD : "watch") + " " + name + " " + it.configJson();
     }
 
     /**
@@ -235,6 +275,8 @@ public final class AddressWatch implements AutoCloseable {
             long now = System.nanoTime();
             boolean isBack = leaseUntilNanos.filter(until -> until - now <= 0).isPresent();
             leaseUntilNanos = Optional.of(now + length.toNanos());
+            // A hung agent cannot be asked, so a watch that may remove an address needs every renewal beforehand.
+            isLeaseAsked |= offersYield && watched.values().stream().anyMatch(Watched::yields);
             sendLease(now);
             if (isBack) {
                 send("announce");
@@ -242,7 +284,7 @@ public final class AddressWatch implements AutoCloseable {
         });
     }
 
-    /** Sends the lease if the watch has asked for it. Sending each renewal would wake the watch too often. */
+    /** Sends the lease if the watch needs it. Sending each renewal to every watch would wake it for nothing. */
     private void sendLease(long nowNanos) {
         long leftMillis = (leaseUntilNanos.orElse(nowNanos) - nowNanos) / 1_000_000;
         if (isLeaseAsked && leftMillis > 0) {
@@ -304,7 +346,9 @@ public final class AddressWatch implements AutoCloseable {
         @Override
         public void onHello(String words, long nowNanos) {
             ready = true;
-            offersExpect = List.of(words.split(" ", -1)).contains(EXPECT);
+            List<String> offers = List.of(words.split(" ", -1));
+            offersExpect = offers.contains(EXPECT);
+            offersYield = offers.contains(YIELD);
             directives.add(new Directive.Ready());
             problem.ifPresent(
                     why -> Events.of(EventCode.WATCH_RECOVERED).publish("address conflicts are being detected again"));
@@ -317,7 +361,7 @@ public final class AddressWatch implements AutoCloseable {
             if (!neighbours.equals(NO_NEIGHBOURS)) {
                 send(neighbours);
             }
-            watched.values().forEach(AddressWatch.this::send);
+            watched.keySet().forEach(name -> send(watchLine(name)));
             if (offersExpect) {
                 expected.values().forEach(AddressWatch.this::send);
             }
@@ -338,6 +382,10 @@ public final class AddressWatch implements AutoCloseable {
                 if (watched.containsKey(name(gone.system(), gone.datum()))) {
                     node.accept(new Event.Removed(gone.system(), gone.datum()));
                 }
+            } else if (message instanceof DriverMessage.Yielded yielded) {
+                onYielded(yielded);
+            } else if (message instanceof DriverMessage.Ping) {
+                nodeLoop.execute(() -> change(() -> send("pong")));
             } else if (message instanceof DriverMessage.Lease) {
                 isLeaseAsked = true;
                 sendLease(nowNanos);
@@ -360,6 +408,26 @@ public final class AddressWatch implements AutoCloseable {
                 return message instanceof DriverMessage.Echo;
             }
             return true;
+        }
+
+        /**
+         * The node runs {@code down} for a lost address, and acquires it again if the plan still gives it to this
+         * server.
+         */
+        private void onYielded(DriverMessage.Yielded yielded) {
+            Events.of(EventCode.DATUM_CONTESTED)
+                    .with("system", yielded.system())
+                    .with("datum", yielded.datum())
+                    .publish(
+                            "{}/{} was claimed by another host, {}, while this agent hung and had no lease,"
+                                    + " so the address watch removed it",
+                            DriverMessage.shown(yielded.system()),
+                            DriverMessage.shown(yielded.datum()),
+                            yielded.hardware());
+            if (watched.containsKey(name(yielded.system(), yielded.datum()))) {
+                node.accept(new Event.Lost(
+                        yielded.system(), yielded.datum(), Step.SCRIPTS, "the address watch removed it"));
+            }
         }
 
         @Override

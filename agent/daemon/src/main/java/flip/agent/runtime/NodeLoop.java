@@ -142,8 +142,8 @@ public final class NodeLoop {
 
         DriverAdapter drivers = new DriverAdapter(
                 services.drivers(), settings, clock, node::leaseUntil, node::isSuspended, this::submitHostEvent);
-        WatchAdapter watch =
-                new WatchAdapter(services.watch(), settings, clock, node::leaseUntil, this::submitHostEvent);
+        WatchAdapter watch = new WatchAdapter(
+                services.watch(), settings, clock, node::leaseUntil, this::submitHostEvent, this::execute);
         RunDispatcher runs = new RunDispatcher(node, input, services, drivers, watch, lease);
         LinkProber links = new LinkProber(settings, input, endpoint, loop);
         slowReleases = new SlowReleases(settings.dataDir());

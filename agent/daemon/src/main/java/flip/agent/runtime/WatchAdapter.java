@@ -8,7 +8,7 @@ import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Datum;
 import flip.systems.catalog.DatumName;
-import flip.systems.catalog.Step;
+import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
 import flip.systems.event.Event;
@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -29,18 +30,24 @@ import java.util.function.Supplier;
  * may have the addresses, and its clients must not be drawn away. Only on the event loop.
  */
 final class WatchAdapter implements NodeAdapter {
-    /** A lease that grew by less than this part of L is not passed on. */
-    private static final int RENEWAL_DIVISOR = 20;
+    /**
+     * A lease that grew by less is not passed on. This must stay well below the time for which the watch awaits an
+     * answer, or it could remove an address before the lease is really over.
+     */
+    private static final Duration MIN_RENEWAL = Duration.ofMillis(50);
 
     private final AddressWatch watch;
     private final ServerId self;
     private final AgentClock clock;
     private final Supplier<Moment> quorumLease;
     private final Consumer<Event> events;
+    private final Executor loop;
     private final Map<Long, Run> alives = new TreeMap<>();
 
-    /** Addresses from the end of {@code alive} to the begin of {@code down}, with the step that holds each. */
-    private final Map<DatumName, Step> held = new TreeMap<>();
+    /**
+     * Addresses from the end of {@code alive} to the begin of {@code down}, with the scripts or driver that hold each.
+     */
+    private final Map<DatumName, ResourceAgent> held = new TreeMap<>();
 
     /** Config of each address that is held or being acquired. Some of its keys can change meanwhile. */
     private final Map<DatumName, String> configs = new TreeMap<>();
@@ -57,13 +64,16 @@ final class WatchAdapter implements NodeAdapter {
      * @param settings with the cluster spec of the file, until {@link #use} names the one in force
      * @param quorumLease end of the lease that the quorum has granted
      * @param events gets the news of the watch, on any thread
+     * @param loop runs a task on the event loop
      */
     WatchAdapter(
             AddressWatch watch,
             Settings settings,
             AgentClock clock,
             Supplier<Moment> quorumLease,
-            Consumer<Event> events) {
+            Consumer<Event> events,
+            Executor loop) {
+        this.loop = loop;
         this.events = events;
         this.watch = watch;
         this.self = settings.self();
@@ -75,26 +85,43 @@ final class WatchAdapter implements NodeAdapter {
 
     @Override
     public void use(ClusterSpec inForce) {
-        if (!configs.isEmpty()) {
-            updateInPlace(inForce);
-        }
+        ClusterSpec before = clusterSpec;
         clusterSpec = inForce;
+        if (!configs.isEmpty()) {
+            updateInPlace(before);
+        }
         watch.setWanted(WatchedAddresses.isAnyOf(clusterSpec, self));
         watch.shareNeighbours(WatchedAddresses.withSharedNeighbours(clusterSpec));
     }
 
-    private void updateInPlace(ClusterSpec next) {
-        Map<DatumName, Datum> before = clusterSpec.data();
-        next.data().forEach((name, datum) -> {
-            Datum former = before.get(name);
+    private void updateInPlace(ClusterSpec before) {
+        Map<DatumName, Datum> formerData = before.data();
+        clusterSpec.data().forEach((name, datum) -> {
+            Datum former = formerData.get(name);
             if (former != null
                     && !former.equals(datum)
                     && former.worksLike(datum)
                     && configs.replace(name, former.configJson(), datum.configJson())
                     && held.containsKey(name)) {
-                watch.watch(name.system(), name.datum(), whilePassing(name, datum.configJson()));
+                watch(name, whilePassing(name, datum.configJson()));
             }
         });
+        configs.forEach((name, config) -> {
+            if (yields(before, name) != yields(clusterSpec, name)) {
+                watch(name, whilePassing(name, config));
+            }
+        });
+    }
+
+    private void watch(DatumName name, String config) {
+        watch.watch(name.system(), name.datum(), config, yields(clusterSpec, name));
+    }
+
+    /** Tells whether an address is held here, and the watch may remove it while this agent hangs. */
+    private boolean yields(ClusterSpec inForce, DatumName name) {
+        SystemSpec spec = inForce.systems().get(name.system());
+        ResourceAgent holder = held.get(name);
+        return spec != null && holder != null && WatchedAddresses.isYieldedByWatch(spec.conflict(), holder);
     }
 
     /** Notes whether the packets of old connections are being passed to the former owner of an address. */
@@ -105,7 +132,7 @@ final class WatchAdapter implements NodeAdapter {
                 && config != null
                 && held.containsKey(name)
                 && !WatchedAddresses.withoutTickle(config).equals(config)) {
-            watch.watch(name.system(), name.datum(), whilePassing(name, config));
+            watch(name, whilePassing(name, config));
         }
     }
 
@@ -118,7 +145,10 @@ final class WatchAdapter implements NodeAdapter {
     public void runStarted(Run run) {
         if (run.verb() != Verb.ALIVE) {
             DatumName name = new DatumName(run.system(), run.datum());
-            held.remove(name, run.step());
+            ResourceAgent holder = held.get(name);
+            if (holder != null && holder.step() == run.step()) {
+                held.remove(name);
+            }
             if (!held.containsKey(name)) {
                 configs.remove(name);
                 watch.unwatch(run.system(), run.datum());
@@ -132,6 +162,7 @@ final class WatchAdapter implements NodeAdapter {
     @Override
     public void start() {
         watch.setEventListener(events);
+        watch.setNodeLoop(loop);
     }
 
     @Override
@@ -174,8 +205,9 @@ final class WatchAdapter implements NodeAdapter {
     public void runEnded(long id, RunOutcome runOutcome) {
         Run run = alives.remove(id);
         if (run != null && runOutcome instanceof RunOutcome.Succeeded) {
-            held.put(new DatumName(run.system(), run.datum()), run.step());
-            watch.watch(run.system(), run.datum(), configOf(run));
+            DatumName name = new DatumName(run.system(), run.datum());
+            held.put(name, run.resourceAgent());
+            watch(name, configOf(run));
         } else if (run != null) {
             watch.cancelExpected(run.system(), run.datum());
             DatumName name = new DatumName(run.system(), run.datum());
@@ -196,9 +228,8 @@ final class WatchAdapter implements NodeAdapter {
             return;
         }
         Moment now = clock.now();
-        Duration length = clusterSpec.configuration().timing().pingTimeout();
         Moment until = quorumLease.get();
-        if (until.isAfter(now) && until.since(announceUntil).toNanos() > length.toNanos() / RENEWAL_DIVISOR) {
+        if (until.isAfter(now) && until.since(announceUntil).compareTo(MIN_RENEWAL) > 0) {
             announceUntil = until;
             watch.renew(until.since(now));
         }

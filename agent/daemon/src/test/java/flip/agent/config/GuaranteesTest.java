@@ -87,6 +87,15 @@ class GuaranteesTest {
     }
 
     @Test
+    void theWatchIsNamedOnlyWhereItYieldsForAHungAgent() {
+        String onEth0 = Fixtures.documented().replace("\"lo0\"", "\"eth0\"");
+        String watch = "the address watch removes the address";
+
+        assertThat(guarantees(onEth0)).anyMatch(it -> it.contains(watch));
+        assertThat(guarantees(onEth0.replace("ip_down", "my_down"))).noneMatch(it -> it.contains(watch));
+    }
+
+    @Test
     void aDriverReleasesTheDataOfAKilledAgent() {
         String killed = "  If the owner's agent is killed or hangs while its host keeps running: no, provided that its"
                 + " driver releases everything within 375 ms. If the driver is killed as well: yes, until you run"

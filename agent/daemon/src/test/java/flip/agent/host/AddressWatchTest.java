@@ -6,13 +6,16 @@ import static org.awaitility.Awaitility.await;
 
 import flip.agent.driver.DriverRegistry;
 import flip.agent.script.ScriptResolver;
+import flip.systems.catalog.Step;
 import flip.systems.event.Event;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -131,6 +134,62 @@ class AddressWatchTest {
 
         await().atMost(TIMEOUT).until(() -> !fake.told.isEmpty());
         assertThat(fake.told).containsExactly(new Event.Removed("my ip", "10.0.0.6"));
+    }
+
+    @Test
+    void aYieldedAddressIsLostOnlyWhileItIsHeld() throws IOException {
+        fake.with("version", "1 yield");
+        runs();
+
+        fake.watch.watch("my ip", "10.0.0.6", CONFIG, true);
+
+        await().atMost(TIMEOUT).until(() -> !fake.told.isEmpty());
+        assertThat(fake.told)
+                .containsExactly(new Event.Lost("my ip", "10.0.0.6", Step.SCRIPTS, "the address watch removed it"));
+    }
+
+    @Test
+    void aWatchThatDoesNotOfferToYieldOnlyWatches() {
+        runs();
+
+        fake.watch.watch("ip", "10.0.0.2", CONFIG, true);
+
+        fake.awaitHeard(lines -> lines.size() == 2);
+        assertThat(fake.heard()).endsWith("watch ip 10.0.0.2 " + CONFIG);
+    }
+
+    @Test
+    void aWatchThatMayYieldGetsEveryRenewal() throws IOException {
+        fake.with("version", "1 yield");
+        runs();
+        fake.watch.renew(Duration.ofSeconds(100));
+        fake.watch.renew(Duration.ofMinutes(15));
+
+        fake.watch.watch("ip", "10.0.0.2", CONFIG, true);
+        fake.watch.renew(Duration.ofSeconds(1000));
+        fake.watch.unwatch("ip", "10.0.0.2");
+        fake.watch.renew(Duration.ofSeconds(2000));
+        fake.watch.announceAll();
+
+        fake.awaitHeard(lines -> lines.contains("announce"));
+        assertThat(fake.heard().get(2)).as("the lease so far").matches("renew [89]\\d{5}");
+        assertThat(fake.heard())
+                .endsWith("yield ip 10.0.0.2 " + CONFIG, "renew 1000000", "unwatch ip 10.0.0.2", "announce");
+    }
+
+    @Test
+    void onlyTheThreadOfTheNodeAnswersAPing() {
+        Queue<Runnable> loop = new ConcurrentLinkedQueue<>();
+        fake.watch.setNodeLoop(loop::add);
+        runs();
+
+        fake.watch.defend("ip", "10.0.0.2"); // It pings.
+        await().atMost(TIMEOUT).until(() -> !loop.isEmpty());
+        fake.watch.announceAll();
+        loop.remove().run();
+
+        fake.awaitHeard(lines -> lines.contains("pong"));
+        assertThat(fake.heard()).endsWith("defend ip 10.0.0.2", "announce", "pong");
     }
 
     @Test

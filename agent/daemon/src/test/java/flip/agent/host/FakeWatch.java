@@ -35,6 +35,9 @@ public final class FakeWatch implements AutoCloseable {
                     echo 'hears eth0'; echo 'what is this'; echo "rival $system $datum nobody" ;;
                 'watch 10.0.0.6') echo "gone $system 10.0.0.5"; echo "gone $system $datum" ;;
                 'watch 10.0.0.4') echo links ;;
+                'yield 10.0.0.6') echo "yielded $system 10.0.0.5 02:00:00:00:00:07"
+                    echo "yielded $system $datum 02:00:00:00:00:07" ;;
+                'defend 10.0.0.2') echo ping ;;
                 'defend 10.0.0.3') echo lease ;;
                 'ask 10.0.0.6') echo "free $system $datum" ;;
                 'ask 10.0.0.7') echo "used $system $datum 02:00:00:00:00:07" ;;

@@ -58,7 +58,8 @@ class WatchAdapterTest {
                 settings,
                 new AgentClock(() -> nanos, () -> nanos, Path.of("/dev/null")),
                 () -> lease,
-                event -> {});
+                event -> {},
+                Runnable::run);
     }
 
     private ClusterSpec clusterSpec(String type, String place) {
@@ -183,6 +184,51 @@ class WatchAdapterTest {
     private boolean isAnnounced(Run run) {
         watchAdapter.runStarted(run);
         return "1".equals(watchAdapter.beforeScript(run).environment().get("FLIP_ANNOUNCED"));
+    }
+
+    private void startWatchThatYields() throws IOException {
+        fake.close();
+        fake = new FakeWatch(Files.createDirectory(folder.resolve("new"))).with("version", "1 yield");
+        watchAdapter = watching(settings("shard", "eth0"));
+        isReady();
+    }
+
+    private void raisesWith(String datum, ResourceAgent tool) {
+        Run run = run(Verb.ALIVE, datum, ETH0, tool);
+        watchAdapter.runStarted(run);
+        watchAdapter.runEnded(run.id(), new RunOutcome.Succeeded(Duration.ZERO));
+    }
+
+    @Test
+    void onlyAddressesOfIpUpAndIpDownMayBeYielded() throws IOException {
+        startWatchThatYields();
+
+        raisesWith("10.0.1.1", new ResourceAgent.Scripts("ip_up", "ip_down"));
+        raisesWith("10.0.1.2", new ResourceAgent.Scripts("ip_up", "my_down"));
+        raisesWith("10.0.1.3", new ResourceAgent.Scripts("my_up", "ip_down"));
+        raisesWith("10.0.1.4", new ResourceAgent.Driver("ip_driver"));
+
+        assertThat(heard())
+                .endsWith(
+                        "yield ip 10.0.1.1 " + ON_ETH0,
+                        "watch ip 10.0.1.2 " + ON_ETH0,
+                        "watch ip 10.0.1.3 " + ON_ETH0,
+                        "watch ip 10.0.1.4 " + ON_ETH0);
+    }
+
+    @Test
+    void aChangeOfConflictReachesTheWatchWhileTheAddressIsHeld() throws IOException {
+        startWatchThatYields();
+        raisesWith("10.0.0.1", new ResourceAgent.Scripts("ip_up", "ip_down"));
+
+        for (String conflict : List.of("defend", "report", "yield")) {
+            watchAdapter.use(settings("shard", "eth0", ", \"conflict\": \"" + conflict + "\"")
+                    .clusterSpec());
+        }
+
+        assertThat(heard())
+                .endsWith(
+                        "yield ip 10.0.0.1 " + ON_ETH0, "watch ip 10.0.0.1 " + ON_ETH0, "yield ip 10.0.0.1 " + ON_ETH0);
     }
 
     @Test

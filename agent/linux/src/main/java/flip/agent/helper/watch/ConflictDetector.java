@@ -36,6 +36,7 @@ final class ConflictDetector implements AutoCloseable {
     private final Rtnetlink rtnetlink;
     private final NetworkCache network;
     private final Announcer announcer;
+    private final AddressYielder yielder;
     private final RivalReporter rivals;
     private final Map<String, AddressSpec> specs = new HashMap<>();
     private final Map<String, AddressProbe> probes = new LinkedHashMap<>();
@@ -47,12 +48,18 @@ final class ConflictDetector implements AutoCloseable {
     private Moment resumeAt = Moment.FOREVER;
 
     ConflictDetector(
-            Kernel kernel, LineChannel channel, Rtnetlink rtnetlink, NetworkCache network, Announcer announcer) {
+            Kernel kernel,
+            LineChannel channel,
+            Rtnetlink rtnetlink,
+            NetworkCache network,
+            Announcer announcer,
+            AddressYielder yielder) {
         this.kernel = kernel;
         this.channel = channel;
         this.rtnetlink = rtnetlink;
         this.network = network;
         this.announcer = announcer;
+        this.yielder = yielder;
         this.rivals = new RivalReporter(channel);
     }
 
@@ -169,6 +176,7 @@ final class ConflictDetector implements AutoCloseable {
                 AddressProbe probe = probes.get(name);
                 if (probe == null) {
                     rivals.report(now, name, claim.mac());
+                    yielder.onClaim(now, name, claim.mac());
                 } else {
                     probe.onClaim(claim.mac());
                 }

@@ -15,8 +15,9 @@ final class HeldAddress {
 
     private Moment goneAt = Moment.FOREVER;
 
-    HeldAddress(VirtualAddress address) {
+    HeldAddress(VirtualAddress address, boolean wasPresent) {
         this.address = address;
+        this.wasPresent = wasPresent;
     }
 
     VirtualAddress address() {

@@ -27,7 +27,8 @@ import java.util.stream.Stream;
 /**
  * The event loop of {@code ip_watch}, which looks after the addresses that this server holds. It tells the agent when
  * another host claims one of them or when one disappears from its interface, and announces them to the network again
- * when that is needed. It speaks the line protocol of docs/reference/watch.md.
+ * when that is needed. While the agent hangs, it gives up an address that another server has taken over (see
+ * {@link AddressYielder}). It speaks the line protocol of docs/reference/watch.md.
  *
  * <p>The watch runs on a single thread, either beside the driver in the helper process or in a process of its own. Each
  * of its parts says when it next has work to do, and the loop sleeps until the earliest of those moments, or until a
@@ -64,6 +65,8 @@ public final class Watch {
     private final Announcer announcer;
     private final AddressManager addressManager;
     private final ArrivalCleaner arrivals;
+    private final AddressRemover remover;
+    private final AddressYielder yielder;
     private final ConflictDetector conflicts;
     private final ExpectedAddresses expected;
     private final AnnouncementScheduler announcements;
@@ -76,6 +79,12 @@ public final class Watch {
     /** Names to announce at once, as soon as there is a lease. */
     private final Set<String> urgent = new TreeSet<>();
 
+    /**
+     * Names that were given up, and not watched since. An agent that wakes during the removal may run {@code alive}
+     * just before the address goes, and must then be told that it is gone.
+     */
+    private final Set<String> yielded = new TreeSet<>();
+
     private Moment leaseEnd = Moment.NEVER;
 
     /** Whether the agent owes a {@code renew}. It answers {@code hello} with one, too. */
@@ -87,10 +96,11 @@ public final class Watch {
 
     /** Opens the sockets that {@link #run} closes. */
     public Watch(Kernel kernel, Log log, LineChannel channel) throws IOException {
-        this(kernel, log, channel, new ArrivalCleaner(kernel, log));
+        this(kernel, log, channel, new ArrivalCleaner(kernel, log), AddressRemover.likeIpDown(kernel, log));
     }
 
-    Watch(Kernel kernel, Log log, LineChannel channel, ArrivalCleaner arrivals) throws IOException {
+    Watch(Kernel kernel, Log log, LineChannel channel, ArrivalCleaner arrivals, AddressRemover remover)
+            throws IOException {
         this.kernel = kernel;
         this.log = log;
         this.channel = channel;
@@ -99,7 +109,9 @@ public final class Watch {
         announcer = new Announcer(kernel);
         addressManager = new AddressManager(kernel, log);
         this.arrivals = arrivals;
-        conflicts = new ConflictDetector(kernel, channel, rtnetlink, network, announcer);
+        this.remover = remover;
+        yielder = new AddressYielder(channel);
+        conflicts = new ConflictDetector(kernel, channel, rtnetlink, network, announcer, yielder);
         expected = new ExpectedAddresses(kernel, log, rtnetlink, network);
         announcements = AnnouncementScheduler.forRefresh(kernel, log, this::mayAnnounce);
         publisher = new ContactPublisher(kernel, log, channel, rtnetlink, contacts);
@@ -120,7 +132,7 @@ public final class Watch {
             // Loads the code of a takeover. Nothing is sent on a loopback.
             handle("expect warm-up 127.0.0.1 {\"interface\": \"lo\"}");
             handle("unwatch warm-up 127.0.0.1");
-            channel.send("hello", VERSION, announcer.prepare() ? "expect" : "");
+            channel.send("hello", VERSION, announcer.prepare() ? "expect yield" : "");
             while (!channel.isClosed()) {
                 step();
             }
@@ -139,6 +151,7 @@ public final class Watch {
         lines.forEach(this::handle);
         Moment now = kernel.now();
         conflicts.runDue(now, ready);
+        giveUp(yielder.runDue(now));
         if (linksChanged) {
             linksChanged = false;
             channel.send("links");
@@ -156,6 +169,7 @@ public final class Watch {
                 checkAt,
                 network.nextDue(),
                 conflicts.nextDue(),
+                yielder.nextDue(),
                 expected.nextDue(),
                 nextAnnouncement(),
                 publisher.nextDue()));
@@ -177,6 +191,11 @@ public final class Watch {
         switch (words[0]) {
             case "expect" -> expected.expect(now, name(words, 4), spec(words));
             case "watch" -> watch(now, name(words, 4), resolve(words));
+            case "yield" -> {
+                watch(now, name(words, 4), resolve(words));
+                yielder.add(name(words, 4));
+            }
+            case "pong" -> yielder.onAnswer();
             case "ask" -> ask(now, name(words, 4), words);
             case "unwatch" -> unwatch(name(words, 3));
             case "defend" -> defend(name(words, 3));
@@ -218,7 +237,7 @@ public final class Watch {
     private void watch(Moment now, String name, VirtualAddress address) {
         expected.complete(now, name, address.index());
         unwatch(name);
-        held.put(name, new HeldAddress(address));
+        held.put(name, new HeldAddress(address, yielded.remove(name)));
         conflicts.watch(name, address);
         announcements.startAfterPause(now, address); // The takeover has its own announcements.
         notifier.start(name, address);
@@ -240,6 +259,7 @@ public final class Watch {
     private void unwatch(String name) {
         expected.cancel(name);
         conflicts.remove(name);
+        yielder.remove(name);
         notifier.stop(name);
         publisher.remove(name);
         urgent.remove(name);
@@ -262,6 +282,38 @@ public final class Watch {
         }
         leaseEnd = now.plus(Duration.ofMillis(Long.parseLong(words[1])));
         awaitingLease = false;
+        yielder.onRenewed(leaseEnd);
+    }
+
+    /**
+     * Removes addresses, which are given by name with the MAC of their rival. After a failure, the next claim causes
+     * another try.
+     */
+    private void giveUp(Map<String, String> rivals) {
+        Map<String, VirtualAddress> leaving = new TreeMap<>();
+        for (String name : rivals.keySet()) {
+            VirtualAddress address = Objects.requireNonNull(held.get(name)).address();
+            if (network.isPresent(address.key())) { // Otherwise a script of the user holds it in another way.
+                leaving.put(name, address);
+            }
+        }
+        if (leaving.isEmpty()) {
+            return;
+        }
+        try {
+            Map<AddressKey, String> failures = remover.remove(leaving.values());
+            failures.values().forEach(log::warn);
+            leaving.values().removeIf(it -> failures.containsKey(it.key()));
+        } catch (IOException e) {
+            log.warn("cannot remove the addresses that another host claims: " + e.getMessage());
+            return;
+        }
+        leaving.forEach((name, address) -> {
+            String mac = Objects.requireNonNull(rivals.get(name));
+            unwatch(name);
+            yielded.add(name);
+            channel.send("yielded", name, mac);
+        });
     }
 
     private void echo(Moment now) {

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.net.InetAddresses;
 import flip.agent.helper.io.LineChannel;
 import flip.agent.helper.net.ArrivalCleaner;
+import flip.agent.helper.net.VirtualAddress;
+import flip.agent.kernel.AddressKey;
 import flip.agent.kernel.Bpf;
 import flip.agent.kernel.ErrnoException;
 import flip.agent.kernel.ForwardingKernel;
@@ -54,6 +56,7 @@ final class SimulatedNetwork extends ForwardingKernel {
     boolean privileged = true;
     boolean agentReads = true;
     boolean losesNotifications;
+    boolean refusesRemovals;
     int interfaceFlags = IFF_RUNNING;
     int stalledIndex;
     int neighbours;
@@ -90,7 +93,7 @@ final class SimulatedNetwork extends ForwardingKernel {
         at(time, () -> queue(INPUT).add(new byte[0]));
         ArrivalCleaner idle = new ArrivalCleaner(this, this::record);
         idle.close(); // Its thread would run outside the virtual time.
-        new Watch(this, this::record, new LineChannel(this, this::record, INPUT, 1), idle).run();
+        new Watch(this, this::record, new LineChannel(this, this::record, INPUT, 1), idle, this::remove).run();
         assertThat(queues).as("open descriptors").containsOnlyKeys(INPUT);
     }
 
@@ -119,6 +122,19 @@ final class SimulatedNetwork extends ForwardingKernel {
     void delete(int index, String address) {
         addresses.remove(address);
         report(address(Rtnetlink.RTM_DELADDR, index, address));
+    }
+
+    private Map<AddressKey, String> remove(Collection<VirtualAddress> leaving) {
+        Map<AddressKey, String> failures = new HashMap<>();
+        for (VirtualAddress each : leaving) {
+            if (refusesRemovals) {
+                failures.put(each.key(), "cannot remove " + each.datum());
+            } else {
+                record("removes " + each.datum());
+                delete(each.index(), each.datum());
+            }
+        }
+        return failures;
     }
 
     /** Reports a change of sim2, with its IFLA_EVENT. */
