@@ -47,6 +47,7 @@ final class GatewayTrial {
     private final RandomGenerator random;
     private final RandomGenerator diskFaults;
     private final RandomGenerator pingFaults;
+    private final RandomGenerator interruptions;
     private final Cluster cluster;
     private final AvailabilityMonitor availability;
     private final StatusMonitor status;
@@ -64,6 +65,7 @@ final class GatewayTrial {
         random = simulation.random("gateway");
         diskFaults = simulation.random("disks of the pair");
         pingFaults = simulation.random("pings");
+        interruptions = simulation.random("interruptions");
         SimConfig config = config(random);
         data = config.systems().get(0).groups().stream()
                 .map(it -> new DatumName("ip", it.name()))
@@ -187,8 +189,37 @@ final class GatewayTrial {
             log("FIREWALL " + host.id());
             cluster.witness().dropIpPackets(host.id());
             watch(availability.bound().multipliedBy(5));
+            for (int left = interruptions.nextInt(4); left > 0; left--) {
+                interruptNewOwner(host);
+            }
             heal();
         }
+    }
+
+    /**
+     * Briefly takes away the server that has taken over from one behind a firewall. I21 demands that it serves again.
+     */
+    private void interruptNewOwner(SimHost firewalled) {
+        SimHost owner = cluster.hosts().get(1 - cluster.hosts().indexOf(firewalled));
+        if (interruptions.nextInt(4) == 0) {
+            firewalled.crash();
+            firewalled.start();
+        }
+        standStill();
+        if (interruptions.nextInt(4) == 0) {
+            watch(TEST_PERIOD.multipliedBy(2));
+        }
+        switch (interruptions.nextInt(3)) {
+            case 0 -> owner.crash();
+            case 1 -> owner.deliver(new Event.Leave());
+            default -> become(Segment.DEAD_PORT, owner);
+        }
+        cluster.witness().dropIpPackets(firewalled.id());
+        watch(Duration.ofMillis(interruptions.nextLong(interruptions.nextBoolean() ? 1500 : 30_000)));
+        become(Segment.HEARTBEATS_BLOCKED, firewalled);
+        cluster.witness().dropIpPackets(firewalled.id());
+        restartAll();
+        watch(availability.bound().multipliedBy(3));
     }
 
     private SimHost anyHost() {

@@ -40,6 +40,9 @@ final class SimWitness {
     /** Time after which a pair knows that its gateway no longer answers pings: two tests, by docs/guides/witness.md. */
     private static final Duration PING_MEMORY = Duration.ofSeconds(125);
 
+    /** Time for which a server whose pings fail waits for a peer that has served, by docs/guides/witness.md. */
+    private static final Duration PEER_RETURN_TIME = Duration.ofMinutes(2);
+
     /** The first claim of a name, and whether its server was failing while a healthy one could have asked. */
     record Win(ServerId server, long askedAtNanos, boolean wasUnfair) {}
 
@@ -61,6 +64,7 @@ final class SimWitness {
     private boolean hasStrayDevice;
     private boolean answersPings = true;
     private final Map<ServerId, Long> postponedForFaultAt = new TreeMap<>();
+    private final Map<ServerId, Long> sawOwnerAt = new TreeMap<>();
     private long refusesPingsSinceNanos = Disturbances.NEVER;
 
     /** Servers whose firewall drops all IP packets. They count as cut off, but their ARP still passes. */
@@ -284,12 +288,28 @@ final class SimWitness {
         boolean peerAnswers = arpPasses
                 && cluster.holds().all().stream().anyMatch(it -> !it.server().equals(server));
         boolean isAddressInUse = probe.checksAddresses() && (peerAnswers || hasStrayDevice);
+        if (probe.pings() && !answersPings) {
+            excuseWaitForPeer(server, probe, isAddressInUse);
+        }
         boolean isQuick =
                 gatewayAnswers && answersPing == probe.pings() && (isAddressInUse || !probe.checksAddresses());
         simulation.after(
                 isQuick ? 1 + random.nextLong(USUAL_NANOS) : probe.timeout().toNanos(),
                 () -> answers.accept(
                         new WitnessAnswer.Probed(probe.id(), gatewayAnswers, isAddressInUse, answersPing)));
+    }
+
+    /**
+     * A server that has seen its peer serve cannot tell a gateway that ignores pings from a firewall of its own, so it
+     * may wait for the peer to return. The excuse ends as soon as the server stops pinging.
+     */
+    private void excuseWaitForPeer(ServerId server, WitnessRequest.Probe probe, boolean isAddressInUse) {
+        long now = simulation.nowNanos();
+        if (isAddressInUse) {
+            sawOwnerAt.put(server, now);
+        } else if (now < sawOwnerAt.getOrDefault(server, Disturbances.NEVER) + PEER_RETURN_TIME.toNanos()) {
+            delayUntil(server, now + probe.timeout().toNanos());
+        }
     }
 
     private long delay(ServerId server, Duration timeout) {

@@ -35,6 +35,8 @@ class PairWithGatewayTest {
             "table inet closed { chain in { type filter hook input priority 0; iif != lo drop; };"
                     + " chain out { type filter hook output priority 0; oif != lo drop; }; }";
 
+    private static final Pattern WAITS_FOR_WEB2 = Pattern.compile("waits up to 120 s for web2 to serve again");
+
     @RegisterExtension
     private final ClusterExtension fixture = new ClusterExtension();
 
@@ -71,16 +73,40 @@ class PairWithGatewayTest {
     }
 
     @Test
-    void theAddressLeavesAnOwnerWhoseFirewallDropsAllIpPackets() {
+    void theAddressStaysAwayFromAnOwnerWhoseFirewallDropsAllIpPackets() {
         pair(GATEWAY);
-        startBoth();
+        Host gateway = startBoth();
 
         fixture.host("web1").namespace().run("nft", DROP_IP);
 
         awaitOwner("web2");
         fixture.awaitProblem("web1", "another host answers for one of the floating IPs");
+
+        fixture.segment().cut(List.of(fixture.host("web2")), List.of(fixture.host("web1"), gateway));
+        fixture.awaitLogLine(WAITS_FOR_WEB2, "web1");
+        fixture.assertNothingMoves();
+        fixture.segment().heal();
+        awaitOwner("web2");
+
         fixture.host("web1").namespace().run("nft", "delete table inet closed");
         awaitReady();
+        fixture.assertNeverOnTwoSince(0);
+    }
+
+    @Test
+    @Tag("long")
+    void theNewOwnerServesAgainAfterARebootBesideAFirewalledServer() {
+        pair(GATEWAY);
+        startBoth();
+        fixture.host("web1").namespace().run("nft", DROP_IP);
+        awaitOwner("web2");
+        fixture.awaitProblem("web1", "another host answers for one of the floating IPs");
+
+        fixture.crash("web2");
+        fixture.awaitLogLine(WAITS_FOR_WEB2, "web1");
+        fixture.bootAndStart("web2");
+
+        awaitOwner("web2");
         fixture.assertNeverOnTwoSince(0);
     }
 

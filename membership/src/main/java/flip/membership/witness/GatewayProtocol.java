@@ -31,7 +31,8 @@ import java.util.Optional;
  * <p>ARP also passes a firewall that drops all IP packets, so an owner behind one would win and keep an address that no
  * client can reach. A claim therefore pings the gateway, too, if that normally answers pings. A server cannot tell its
  * own firewall from a gateway that has just stopped answering them, so a lost ping only postpones its claim until the
- * peer has had its turn, and never forbids it.
+ * peer has had its turn, and never forbids it. Once the peer serves, each of its ARP answers postpones such a claim
+ * much further, so that the peer still finds the addresses free after a restart or a brief fault of its port.
  */
 final class GatewayProtocol implements WitnessProtocol {
     /** Writes in a row with which the peer wins and agrees on a view, each of which may wait for one before it. */
@@ -39,6 +40,12 @@ final class GatewayProtocol implements WitnessProtocol {
 
     /** Longest write of the peer that a claim allows for. */
     private static final Duration MAX_SLOW_WRITE = Duration.ofSeconds(2);
+
+    /**
+     * Time for which a server whose pings fail leaves the addresses to a peer that has served them. It covers a restart
+     * of the peer's agent and most reboots. It is also the outage if the peer is dead and only the pings were at fault.
+     */
+    private static final Duration PEER_RETURN_TIME = Duration.ofMinutes(2);
 
     /** What a probe asks. */
     private enum Question {
@@ -59,6 +66,12 @@ final class GatewayProtocol implements WitnessProtocol {
     /** Whether another host has answered for an address in the last probe. */
     private boolean isAddressInUse;
 
+    /** Whether only a lost ping has kept this server from winning with the last probe. */
+    private boolean isWaitingForPing;
+
+    /** Last answer for an address that came so long after the peer fell silent that the peer must have won. */
+    private Moment peerServedAt = Moment.NEVER;
+
     GatewayProtocol(PairMember self, Pair pair, WitnessTester tester) {
         this.self = self;
         this.pair = pair;
@@ -74,6 +87,7 @@ final class GatewayProtocol implements WitnessProtocol {
     public void generationEntered() {
         mayHaveYielded = false;
         isAddressInUse = false;
+        isWaitingForPing = false;
     }
 
     @Override
@@ -143,16 +157,30 @@ final class GatewayProtocol implements WitnessProtocol {
         return isSenior() ? lease.dividedBy(2) : lease;
     }
 
-    /** Returns whether a claim must show that IP packets pass. A peer that has sent its last will cannot take over. */
+    /** Returns whether a claim must show that IP packets pass. */
     private boolean needsPing(Moment now) {
-        return pair.outcome() != Outcome.WON
-                && tester.expectsPingAnswers()
-                && !pair.peer().isSilentSinceLastWill()
-                && now.isBefore(lateClaimAt());
+        return pair.outcome() != Outcome.WON && now.isBefore(pingNeededUntil());
+    }
+
+    /** Moment from which a claim needs no ping. */
+    private Moment pingNeededUntil() {
+        // A peer that has sent its last will cannot take over now, although it may return after a restart.
+        boolean givesPeerItsTurn = tester.expectsPingAnswers() && !pair.peer().isSilentSinceLastWill();
+        return Moment.later(
+                givesPeerItsTurn ? lateClaimAt() : Moment.NEVER,
+                awaitsReturnOfPeer() ? peerServedAt.plus(PEER_RETURN_TIME) : Moment.NEVER);
     }
 
     /**
-     * Moment from which a claim needs no ping. Even a drained peer has claimed L + g after the silence began, and one
+     * Returns whether the peer has served since it fell silent, and this server may be behind a firewall. That includes
+     * a server that has never had an answer to a ping, because it may have started behind the firewall.
+     */
+    private boolean awaitsReturnOfPeer() {
+        return peerServedAt.isAfter(pair.peer().reachedAt()) && !tester.isKnownToIgnorePings();
+    }
+
+    /**
+     * Moment at which the peer has had its turn. Even a drained peer has claimed L + g after the silence began, and one
      * more lease lets it acquire the addresses. A slow disk adds to that. If both servers lose their pings, they keep
      * their usual order.
      */
@@ -185,7 +213,13 @@ final class GatewayProtocol implements WitnessProtocol {
             return;
         }
         boolean wasAddressInUse = isAddressInUse;
+        boolean wasWaitingForPing = isWaitingForPing;
         isAddressInUse = probed.isAddressInUse();
+        isWaitingForPing = false;
+        // An earlier answer may come from a peer that hangs, and whose driver is about to remove the address.
+        if (isAddressInUse && now.isAfter(pair.silentSince().plus(self.timing().longestBinding()))) {
+            peerServedAt = now;
+        }
         if (pair.outcome() == Outcome.WON) {
             if (isAddressInUse) {
                 stepBack(now, output);
@@ -193,9 +227,12 @@ final class GatewayProtocol implements WitnessProtocol {
         } else if (!probed.gatewayAnswers()) {
             tester.requestFailed(now, WitnessClient.failure(probed), output);
         } else if (needsPing(now) && !probed.answersPing() && !isAddressInUse) {
-            pair.postponeClaim(lateClaimAt());
-            output.noteFailure("the gateway no longer answers this server's pings, so %s may take over first"
-                    .formatted(pair.peer().id()));
+            // The probes go on, so that this server notices both the peer's takeover and the end of its own fault.
+            pair.postponeClaim(Moment.earlier(pair.retryAt(), pingNeededUntil()));
+            isWaitingForPing = true;
+            if (!wasWaitingForPing) {
+                output.noteFailure(whyWaitingForPing());
+            }
         } else if (question == Question.GATEWAY ? now.isBefore(self.leaseUntil()) : !isAddressInUse) {
             pair.win("it reaches the gateway", output);
         } else if (isAddressInUse && !wasAddressInUse) {
@@ -203,6 +240,14 @@ final class GatewayProtocol implements WitnessProtocol {
                     pair.peer().id(),
                     "another host answers for an address of the cluster, so this server does not take over");
         }
+    }
+
+    private String whyWaitingForPing() {
+        return awaitsReturnOfPeer()
+                ? "the gateway does not answer this server's pings, so it waits up to %d s for %s to serve again"
+                        .formatted(PEER_RETURN_TIME.toSeconds(), pair.peer().id())
+                : "the gateway no longer answers this server's pings, so %s may take over first"
+                        .formatted(pair.peer().id());
     }
 
     private void stepBack(Moment now, WitnessOutput output) {

@@ -64,6 +64,8 @@ final class WitnessTester {
     /** Tests in a row in which the gateway has answered ARP, but no ping. */
     private int missedPings = MAX_MISSED_PINGS;
 
+    private boolean isKnownToIgnorePings;
+
     WitnessTester(PairMember self, StoreBackoff backoff) {
         this.self = self;
         this.backoff = backoff;
@@ -133,6 +135,14 @@ final class WitnessTester {
         return missedPings < MAX_MISSED_PINGS;
     }
 
+    /**
+     * Returns whether the gateway has left this server's pings unanswered while the peer's heartbeats arrived. Pings
+     * that are lost together with the heartbeats prove nothing about the gateway, because a firewall may drop both.
+     */
+    boolean isKnownToIgnorePings() {
+        return isKnownToIgnorePings;
+    }
+
     void answered(Moment now, WitnessAnswer answer, WitnessOutput output) {
         if (!client.complete(answer)) {
             return;
@@ -140,6 +150,7 @@ final class WitnessTester {
         answeredAt = now;
         if (answer instanceof WitnessAnswer.Probed probed && probed.gatewayAnswers()) {
             missedPings = probed.answersPing() ? 0 : Math.min(missedPings + 1, MAX_MISSED_PINGS);
+            isKnownToIgnorePings = !expectsPingAnswers() && (isKnownToIgnorePings || isPeerAnswering);
         }
         Optional<ServerId> winner = winner(answer);
         if (winner.isEmpty()) {
