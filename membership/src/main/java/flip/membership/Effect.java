@@ -51,7 +51,7 @@ public sealed interface Effect {
     record Halt(String reason) implements Effect {}
 
     /** Take the link report of another server. It has passed the checks for replays. */
-    record LinkReported(ServerId from, Message.LinkReport report) implements Effect {}
+    record LinkReported(ServerId from, Message.SegmentReport report) implements Effect {}
 
     /** Ask the witness, without blocking. Then call {@link Membership#witnessAnswered}. */
     record AskWitness(WitnessRequest request) implements Effect {}

@@ -481,8 +481,8 @@ public final class Membership {
         return step(now, effects -> dispatcher.sendToAll(new Message.Contacts(contacts), effects));
     }
 
-    /** Tells another server whose link probes this one hears on a network segment. */
-    public List<Effect> reportLink(Moment now, ServerId to, Message.LinkReport report) {
+    /** Tells another server what this one hears on a network segment. */
+    public List<Effect> reportLink(Moment now, ServerId to, Message.SegmentReport report) {
         return step(now, effects -> effects.send(to, report));
     }
 

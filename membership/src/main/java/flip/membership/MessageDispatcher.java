@@ -116,7 +116,7 @@ final class MessageDispatcher {
                                 request.exclusions(),
                                 request.conditions());
             }
-        } else if (body instanceof Message.LinkReport report) {
+        } else if (body instanceof Message.SegmentReport report) {
             effects.add(new Effect.LinkReported(header.sender(), report));
         } else if (body instanceof Message.WitnessTested tested) {
             if (self.isFromPeer(header)) {

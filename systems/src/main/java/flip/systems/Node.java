@@ -194,6 +194,9 @@ public final class Node {
             effects.addAll(membership.report(now, send.to(), send.report()));
         } else if (event instanceof Event.LinksProbed probed) {
             linksProbed(now, probed.results());
+            reconciler.links().takeRouterQueries().forEach(world::askRouter);
+        } else if (event instanceof Event.RouterQueried queried) {
+            reconciler.links().routerQueried(queried.interfaceName(), queried.answeredBy());
         } else if (event instanceof Event.Contested contested) {
             reconciler.contested(now, contested, snapshot(now));
         } else if (event instanceof Event.DriverStarted started) {

@@ -9,6 +9,7 @@ import flip.systems.event.LastWillMessages;
 import flip.systems.event.Passing;
 import flip.systems.event.Run;
 import flip.systems.event.StateChange;
+import flip.systems.health.RouterQuery;
 import java.time.Duration;
 
 /**
@@ -67,6 +68,12 @@ public interface World {
      * Asks the witness, without blocking. {@link Event.WitnessAnswered} follows, soon after the timeout at the latest.
      */
     void askWitness(WitnessRequest request);
+
+    /**
+     * Asks a router by ARP or NDP, without blocking. {@link Event.RouterQueried} follows only if the question could be
+     * sent, so a world without routers may do nothing.
+     */
+    default void askRouter(RouterQuery query) {}
 
     /** Reports a notice to operators and to the checks of the simulator. */
     void publish(Notice notice);

@@ -21,6 +21,7 @@ import flip.systems.catalog.ClusterSpecReader;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.event.Event;
+import flip.systems.health.RouterQuery;
 import flip.systems.reconciler.DriverLease;
 import flip.systems.status.NodeStatus;
 import java.time.Duration;
@@ -46,6 +47,7 @@ final class Cluster implements GroundTruth, SimEnvironment {
     private final Network network;
     private final SharedSegment segment;
     private final SimWitness witness;
+    private final SimSwitch clientSwitch;
     private final ImmutableSortedMap<ServerId, SimHost> hosts;
     private final TreeMap<String, SystemSpec> systems = new TreeMap<>();
 
@@ -82,6 +84,7 @@ final class Cluster implements GroundTruth, SimEnvironment {
         network = new Network(simulation, hosts.keySet().asList(), this::arrived);
         segment = new SharedSegment(simulation, this, checks);
         witness = new SimWitness(this, simulation);
+        clientSwitch = new SimSwitch(this, simulation);
     }
 
     private void arrived(ServerId to, Message message) {
@@ -123,6 +126,10 @@ final class Cluster implements GroundTruth, SimEnvironment {
 
     SimWitness witness() {
         return witness;
+    }
+
+    SimSwitch clientSwitch() {
+        return clientSwitch;
     }
 
     Checks checks() {
@@ -260,6 +267,11 @@ final class Cluster implements GroundTruth, SimEnvironment {
     public void askWitness(ServerId server, WitnessRequest request) {
         Consumer<Event> process = host(server).toThisProcess();
         witness.ask(server, request, answer -> process.accept(new Event.WitnessAnswered(answer)));
+    }
+
+    @Override
+    public void askRouter(ServerId server, RouterQuery query) {
+        clientSwitch.askRouter(server, query);
     }
 
     @Override

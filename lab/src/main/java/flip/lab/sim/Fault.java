@@ -88,7 +88,12 @@ public enum Fault {
      * The systems that can have {@code linger} have it, and their drivers sometimes fail at it. A run has this only on
      * request, so that the stored seeds keep their configurations.
      */
-    LINGER;
+    LINGER,
+    /**
+     * The heartbeats of a pair with a store have a network of their own, and a port or the router of the clients'
+     * network fails. Some seeds of such pairs are a {@link DeadPortTrial}.
+     */
+    DEAD_PORT;
 
     /** Whether the fault is an event, and not a condition of the whole run. */
     public boolean isEvent() {

@@ -4,6 +4,9 @@ import java.util.function.Consumer;
 
 /** Runs a simulated cluster that grows from one number, the seed. */
 public final class Seed {
+    /** One in this many seeds of a pair with a store is a {@link DeadPortTrial}. */
+    private static final int DEAD_PORT_SHARE = 8;
+
     private Seed() {}
 
     /** Runs the seed. */
@@ -25,8 +28,19 @@ public final class Seed {
         if (swarm.elections() == Swarm.Elections.CONTRACT) {
             return new ElectionTrial(seed, trace).run();
         }
+        if (hasDeadPorts(seed, swarm)) {
+            return new DeadPortTrial(seed, trace).run();
+        }
         return swarm.witness().equals(SimWitness.GATEWAY)
                 ? new GatewayTrial(seed, trace).run()
                 : new Trial(seed, swarm, RealCore::new, trace).withOperator().run();
+    }
+
+    private static boolean hasDeadPorts(long seed, Swarm swarm) {
+        return swarm.required().contains(Fault.DEAD_PORT)
+                || (swarm.witness().equals(SimWitness.STORE)
+                        && swarm.allowed().contains(Fault.DEAD_PORT)
+                        && swarm.required().isEmpty()
+                        && seed % DEAD_PORT_SHARE == 0);
     }
 }

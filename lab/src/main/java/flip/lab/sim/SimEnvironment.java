@@ -8,6 +8,7 @@ import flip.membership.witness.WitnessRequest;
 import flip.systems.NodeExit;
 import flip.systems.catalog.ClusterSpecReader;
 import flip.systems.catalog.DatumName;
+import flip.systems.health.RouterQuery;
 import flip.systems.reconciler.DriverLease;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
@@ -28,6 +29,9 @@ interface SimEnvironment {
 
     /** Asks the witness for the process that runs on that host. */
     void askWitness(ServerId server, WitnessRequest request);
+
+    /** Asks the router of the clients' network for the process that runs on that host. */
+    void askRouter(ServerId server, RouterQuery query);
 
     /** Tells everybody on the segment that a server claims that thing. */
     void announce(ServerId where, DatumName datum);

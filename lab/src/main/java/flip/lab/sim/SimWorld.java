@@ -17,6 +17,7 @@ import flip.systems.catalog.ResourceAgent;
 import flip.systems.event.LastWillMessages;
 import flip.systems.event.Passing;
 import flip.systems.event.Run;
+import flip.systems.health.RouterQuery;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -199,6 +200,11 @@ final class SimWorld implements World {
     @Override
     public void askWitness(WitnessRequest request) {
         simEnvironment.askWitness(id, request);
+    }
+
+    @Override
+    public void askRouter(RouterQuery query) {
+        simEnvironment.askRouter(id, query);
     }
 
     @Override

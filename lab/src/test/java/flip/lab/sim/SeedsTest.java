@@ -147,8 +147,9 @@ class SeedsTest {
                 .as("voters")
                 .contains(3, 4, 5, 7);
         assertThat(reports).extracting(Report::nonVoters).contains(0, 1, 2);
-        // Only pairs have a witness: see SimWitnessTest. Lingering has a family of its own.
-        assertThat(EnumSet.complementOf(EnumSet.of(Fault.WITNESS, Fault.LINGER)))
+        // Only pairs have a witness and dead ports: see SimWitnessTest and SimDeadPortTest. Lingering has a family of
+        // its own.
+        assertThat(EnumSet.complementOf(EnumSet.of(Fault.WITNESS, Fault.DEAD_PORT, Fault.LINGER)))
                 .allSatisfy(fault -> assertThat(reports)
                         .as("%s happens", fault)
                         .anyMatch(it -> it.counts().containsKey(fault)));

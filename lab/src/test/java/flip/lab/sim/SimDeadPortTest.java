@@ -3,20 +3,19 @@ package flip.lab.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableList;
-import com.google.common.collect.ImmutableSortedSet;
+import flip.lab.sim.SimSwitch.Port;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.FailbackPolicy;
 import flip.systems.catalog.Order;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.event.Event;
-import flip.systems.health.LinkProbe;
 import flip.systems.placement.DocumentDraft;
-import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Heartbeats pass, while ports of the clients' switch forward nothing. a holds, b stands by. */
@@ -25,35 +24,30 @@ class SimDeadPortTest {
 
     private SimFixture stage = SimFixture.with(CONFIG);
 
-    /** Servers whose port is dead, a letter for each. */
-    private String dead = "";
+    private SimSwitch clients() {
+        return stage.cluster().clientSwitch();
+    }
 
     /** Lets these servers probe each other, each at its own phase. */
     private void attach(String servers) {
         for (ServerId server : SimFixture.ids(servers)) {
-            probe(server, servers);
+            clients().attach(server);
             stage.run(70);
         }
         assertStaysOn("a");
     }
 
-    private void probe(ServerId server, String servers) {
-        endRound(
-                server,
-                SimFixture.ids(servers).stream()
-                        .filter(it -> !it.equals(server) && forwards(it) && forwards(server))
-                        .toList());
-        stage.cluster().simulation().after(LinkProbe.PERIOD.toNanos(), () -> probe(server, servers));
+    /** Makes the ports of these servers dead, a letter for each, and repairs all others. */
+    private void setDead(String servers) {
+        for (ServerId server : stage.cluster().servers()) {
+            clients().setPort(server, servers.contains(server.value()) ? Port.DEAD : Port.WORKING);
+        }
     }
 
-    private void endRound(ServerId server, List<ServerId> heard) {
-        LinkProbe result =
-                new LinkProbe("eth0", 1, ImmutableSortedSet.of("lock"), true, ImmutableSortedSet.copyOf(heard), true);
-        stage.cluster().host(server).deliver(new Event.LinksProbed(ImmutableList.of(result)));
-    }
-
-    private boolean forwards(ServerId server) {
-        return !dead.contains(server.value()) && stage.cluster().host(server).isRunning();
+    private void attachPairWithRouter() {
+        stage = SimFixture.with(SimFixture.simConfig(2, 2, CONFIG.timing(), "x").witnessedBy(SimWitness.STORE));
+        clients().hasRouter(true);
+        attach("ab");
     }
 
     private boolean holds(String server) {
@@ -71,7 +65,7 @@ class SimDeadPortTest {
         stage.host("a").crash();
         stage.until(() -> holds("b"));
         stage.host("a").start();
-        endRound(new ServerId("a"), List.of());
+        clients().endRound(new ServerId("a"));
     }
 
     private void order(UnaryOperator<DocumentDraft> change) {
@@ -82,14 +76,14 @@ class SimDeadPortTest {
     @ValueSource(strings = {"ab", "abc"})
     void aFailbackAfterAPulledCableWaitsUntilItsTargetIsHeard(String servers) {
         attach(servers);
-        dead = "a";
+        setDead("a");
         stage.host("a").health().hostBecomes("lock", Fitness.UNFIT);
         stage.run(1100);
 
         stage.host("a").health().hostBecomes("lock", Fitness.FIT);
         assertStaysOn("b");
 
-        dead = "";
+        setDead("");
         stage.until(() -> holds("a"));
     }
 
@@ -98,10 +92,10 @@ class SimDeadPortTest {
     void silenceMovesNothingWithoutAWitnessAgainstTheOwner(String servers, String ports) {
         attach(servers);
 
-        dead = ports;
+        setDead(ports);
         assertStaysOn("a");
 
-        dead = "";
+        setDead("");
         assertStaysOn("a");
     }
 
@@ -112,7 +106,7 @@ class SimDeadPortTest {
         stage.until(() -> holds("a"));
         attach("abc");
 
-        dead = "a";
+        setDead("a");
         stage.until(() -> holds("b"));
         stage.host("b").health().hostBecomes("lock", Fitness.UNFIT);
 
@@ -124,7 +118,7 @@ class SimDeadPortTest {
     @ValueSource(strings = {"drain", "stop", "check", "crash", "failback"})
     void aServerThatRestartsUnheardGetsTheAddressOnlyForAReason(String reason) {
         attach("ab");
-        dead = "a";
+        setDead("a");
         restartA();
         assertStaysOn("b");
 
@@ -142,9 +136,83 @@ class SimDeadPortTest {
         assertStaysOn("a");
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"DEAD", "ONLY_SENDS", "ONLY_RECEIVES"})
+    void theRouterShowsAPairThatTheOwnersPortIsDead(Port port) {
+        attachPairWithRouter();
+
+        clients().setPort(new ServerId("a"), port);
+        stage.run(2500);
+        assertStaysOn("b");
+
+        setDead("");
+        stage.until(() -> holds("a"));
+    }
+
+    @Test
+    void theRouterAlsoDecidesBesideAnArbiterOnAnotherNetwork() {
+        clients().hasRouter(true);
+        attach("ab");
+
+        setDead("a");
+
+        stage.until(() -> holds("b"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"b", "ab"})
+    void aPairMovesNothingUnlessOnlyTheOwnerLosesTheRouter(String ports) {
+        attachPairWithRouter();
+
+        setDead(ports);
+        assertStaysOn("a");
+
+        setDead("");
+        assertStaysOn("a");
+    }
+
+    @Test
+    void aRouterThatFailsAndReturnsWhileProbesAreDroppedMovesNothing() {
+        attachPairWithRouter();
+        clients().passesProbes(false);
+        assertStaysOn("a");
+
+        for (int change = 0; change < 10; change++) {
+            clients().hasRouter(change % 2 == 1);
+            assertStaysOn("a");
+        }
+    }
+
+    @Test
+    void aServerThatIsLeftAloneNoticesTheRepairOfItsPort() {
+        attachPairWithRouter();
+        setDead("a");
+        stage.until(() -> holds("b"));
+        stage.host("b").crash();
+        stage.until(() -> holds("a"));
+        assertThat(fitnessOfA()).isEqualTo(Fitness.UNFIT);
+
+        setDead("");
+
+        stage.until(() -> fitnessOfA() == Fitness.FIT);
+    }
+
+    private Fitness fitnessOfA() {
+        return stage.host("a").status().orElseThrow().view().fitness(new ServerId("a"), "lock");
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {8, 16})
+    void someSeedsOfAPairWithAStoreHaveDeadPortsAndKeepAllInvariants(long seed) {
+        Report report = Seed.run(seed, Swarm.ALL.withStore());
+
+        assertThat(report.violation()).isEmpty();
+        assertThat(report.counts().get(Fault.DEAD_PORT)).isPositive();
+    }
+
     @Test
     void probesThatNeverPassedHoldNoFailbackUp() {
-        dead = "abc";
+        setDead("abc");
         attach("abc");
 
         restartA();

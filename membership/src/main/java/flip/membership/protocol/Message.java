@@ -187,6 +187,12 @@ public record Message(Header header, Body body) {
      */
     public record StateRefused(long sequenceNumber, boolean hasQuorum) implements Body {}
 
+    /** What the sender finds on the network segment of a floating IP. */
+    public sealed interface SegmentReport extends Body {
+        /** Number by which all servers know that segment. */
+        long segment();
+    }
+
     /**
      * Reports whose link probes the sender hears on one network segment. Two servers exchange these only while one of
      * them does not hear the other there.
@@ -194,7 +200,11 @@ public record Message(Header header, Body body) {
      * @param hearsOthers whether the sender hears a third server
      * @param everHeard whether the sender has heard any server there since it began to listen
      */
-    public record LinkReport(long segment, boolean hearsYou, boolean hearsOthers, boolean everHeard) implements Body {}
+    public record LinkReport(long segment, boolean hearsYou, boolean hearsOthers, boolean everHeard)
+            implements SegmentReport {}
+
+    /** Reports whether the router of a segment answers the sender. It is sent only while link probes fail there. */
+    public record RouterReport(long segment, boolean isAnswered) implements SegmentReport {}
 
     /** Tells the other voter whom the sender has read under the test name of that generation (W7). */
     public record WitnessTested(long generation, ServerId winner) implements Body {}

@@ -44,6 +44,7 @@ final class MessageCodec {
     private static final int ACQUIRED = 27;
     private static final int WITNESS_TESTED = 28;
     private static final int LINGERING = 29;
+    private static final int ROUTER_REPORT = 30;
 
     /** The index in this list is what is written. */
     private static final ImmutableList<Message.PingResult.Verdict> VERDICTS =
@@ -168,6 +169,8 @@ final class MessageCodec {
             return CONTACTS;
         } else if (body instanceof Message.LinkReport) {
             return LINK_REPORT;
+        } else if (body instanceof Message.RouterReport) {
+            return ROUTER_REPORT;
         } else if (body instanceof Message.KeysWanted) {
             return KEYS_WANTED;
         } else if (body instanceof Message.KeysOffered) {
@@ -242,6 +245,9 @@ final class MessageCodec {
             out.flag(report.hearsYou());
             out.flag(report.hearsOthers());
             out.flag(report.everHeard());
+        } else if (body instanceof Message.RouterReport report) {
+            out.fixed(report.segment());
+            out.flag(report.isAnswered());
         } else if (body instanceof Message.KeysWanted wanted) {
             out.fixed(wanted.nonce());
         } else if (body instanceof Message.KeysOffered offered) {
@@ -316,6 +322,8 @@ final class MessageCodec {
                         in.flag("whether the receiver is heard"),
                         in.flag("whether others are heard"),
                         in.flag("whether anybody was heard"));
+            case ROUTER_REPORT ->
+                new Message.RouterReport(in.fixed("a segment"), in.flag("whether the router answers"));
             case CONTACTS -> new Message.Contacts(in.text("contacts", Message.Contacts.MAX_BYTES));
             case KEYS_WANTED -> new Message.KeysWanted(in.fixed("a nonce"));
             case KEYS_OFFERED -> new Message.KeysOffered(in.fixed("a nonce"), KEYS.read(in));

@@ -81,6 +81,7 @@ final class RandomMessages {
                     random().nextLong(), "no", ImmutableList.of(new Message.FailedCheck("ip", 1, "refused"))),
             () -> new Message.LinkReport(
                     random().nextLong(), random().nextBoolean(), random().nextBoolean(), random().nextBoolean()),
+            () -> new Message.RouterReport(random().nextLong(), random().nextBoolean()),
             () -> new Message.KeysWanted(random().nextLong()),
             () -> new Message.KeysOffered(random().nextLong(), ImmutableList.of(text(40))),
             () -> new Message.Unknown(100 + random().nextInt(100)));

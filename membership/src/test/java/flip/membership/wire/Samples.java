@@ -381,6 +381,7 @@ public final class Samples {
                         new Message.ValidationResult(
                                 7, "no", ImmutableList.of(new Message.FailedCheck("ip", 1, "refused"))))
                 .put("link-report", new Message.LinkReport(7, false, true, true))
+                .put("router-report", new Message.RouterReport(7, true))
                 .put("witness-tested", new Message.WitnessTested(2, FLIP1))
                 .put("state-refused", new Message.StateRefused(7, true))
                 .put(

@@ -123,6 +123,13 @@ public sealed interface Event {
     /** A round of link probes is over. An interface that is not listed is not probed any more. */
     record LinksProbed(ImmutableList<LinkProbe> results) implements Event {}
 
+    /**
+     * A query of {@link World#askRouter} has ended.
+     *
+     * @param answeredBy IP address of the router that has answered, if one has
+     */
+    record RouterQueried(String interfaceName, Optional<String> answeredBy) implements Event {}
+
     /** The agent has a report for other servers. */
     record SendReport(ImmutableList<ServerId> to, Message.Report report) implements Event {}
 

@@ -14,7 +14,8 @@ import java.util.function.Predicate;
  * Decides whether the switch port behind one interface of this server forwards.
  *
  * <p>Silence between two servers may be the fault of either port, of the switch, or of a firewall. Only an
- * <em>observer</em> tells them apart: a server that hears a third one, but not this one.
+ * <em>observer</em> tells them apart: a server that hears a third one, but not this one. Where there is none, as in a
+ * pair, the {@link RouterCheck} takes its place.
  *
  * <p>Time is counted in rounds of probes. So a pause of this process does not look like silence.
  */
@@ -28,8 +29,9 @@ final class Link {
     /** Rounds without any probe or report, after which no other server seems to probe. */
     private static final int ALONE_ROUNDS = 10;
 
-    /** Usual time from the failure of a port to the verdict. */
-    static final Duration DETECTION_TIME = LinkProbe.PERIOD.multipliedBy(FRESH_ROUNDS + DEAD_ROUNDS);
+    /** Usual time from the failure of a port to the verdict, if the router has to be asked. A report takes a round. */
+    static final Duration DETECTION_TIME =
+            LinkProbe.PERIOD.multipliedBy(FRESH_ROUNDS + RouterCheck.QUERY_ROUNDS + 1 + RouterCheck.CONFIRM_ROUNDS);
 
     /** Verdict on a port. The best comes first. */
     enum State {
@@ -39,14 +41,16 @@ final class Link {
         UNKNOWN,
         /** Probes have passed on this segment, and those of this server do not now. */
         SILENT,
-        /** The probes of this server do not pass, and an observer shows that this port is at fault. */
+        /** The probes of this server do not pass, and an observer or the router shows that this port is at fault. */
         DEAD
     }
 
-    private record Received(Message.LinkReport report, long round) {}
+    private record Received<T>(T report, long round) {}
 
     private final Map<ServerId, Long> heardInRound = new TreeMap<>();
-    private final Map<ServerId, Received> reports = new TreeMap<>();
+    private final Map<ServerId, Received<Message.LinkReport>> reports = new TreeMap<>();
+    private final Map<ServerId, Received<Message.RouterReport>> routerReports = new TreeMap<>();
+    private final RouterCheck router = new RouterCheck();
 
     /** Servers that were last told that they are not heard. */
     private final Set<ServerId> reportedUnheard = new TreeSet<>();
@@ -61,9 +65,14 @@ final class Link {
     /** Rounds for which this server is no observer, because it has dropped probes. */
     private int blindRounds;
 
-    void received(ServerId from, Message.LinkReport report) {
-        if (report.segment() == segment) {
-            reports.put(from, new Received(report, round));
+    void received(ServerId from, Message.SegmentReport report) {
+        if (report.segment() != segment) {
+            return;
+        }
+        if (report instanceof Message.LinkReport ofProbes) {
+            reports.put(from, new Received<>(ofProbes, round));
+        } else if (report instanceof Message.RouterReport ofRouter) {
+            routerReports.put(from, new Received<>(ofRouter, round));
         }
     }
 
@@ -82,7 +91,14 @@ final class Link {
         probe.heard().forEach(server -> heardInRound.put(server, round));
         heardInRound.values().removeIf(at -> round - at >= FRESH_ROUNDS);
         reports.values().removeIf(it -> round - it.round() > FRESH_ROUNDS);
+        routerReports.values().removeIf(it -> round - it.round() > FRESH_ROUNDS);
         everHeard |= !heardInRound.isEmpty();
+        boolean havePassed = everHeard || anyReport(Message.LinkReport::everHeard);
+        boolean probesPass = heardInRound.keySet().stream().anyMatch(this::hearsThisServer);
+        router.roundEnded(
+                probesPass,
+                havePassed && !probesPass && !reports.isEmpty(),
+                routerReports.values().stream().map(Received::report).toList());
 
         // A server that hears this one, and is heard by it, sends no reports.
         boolean heard =
@@ -95,11 +111,20 @@ final class Link {
         }
         if (observed) {
             state = observedRounds >= DEAD_ROUNDS ? State.DEAD : State.SILENT;
-        } else if (heard || !heardInRound.isEmpty() || aloneRounds >= ALONE_ROUNDS) {
+        } else if (heard
+                || !heardInRound.isEmpty()
+                || aloneRounds >= ALONE_ROUNDS
+                || router.fault() == RouterCheck.Fault.OTHER_PORT) {
             state = State.USABLE;
         } else if (!reports.isEmpty()) {
-            state = everHeard || anyReport(Message.LinkReport::everHeard) ? State.SILENT : State.USABLE;
+            state = havePassed ? State.SILENT : State.USABLE;
         }
+    }
+
+    /** Returns whether a server whose probes arrive also hears those of this one. It reports only if it does not. */
+    private boolean hearsThisServer(ServerId other) {
+        Received<Message.LinkReport> theirs = reports.get(other);
+        return theirs == null || theirs.report().hearsYou();
     }
 
     private boolean anyReport(Predicate<Message.LinkReport> test) {
@@ -110,15 +135,22 @@ final class Link {
     Optional<Message.LinkReport> takeReport(ServerId to) {
         boolean hears = heardInRound.containsKey(to);
         boolean news = hears ? reportedUnheard.remove(to) : reportedUnheard.add(to);
-        Received theirs = reports.get(to);
-        if (hears && !news && (theirs == null || theirs.report().hearsYou())) {
+        if (hears && !news && hearsThisServer(to)) {
             return Optional.empty();
         }
         boolean hearsOthers = blindRounds == 0 && heardInRound.size() > (hears ? 1 : 0);
         return Optional.of(new Message.LinkReport(segment, hears, hearsOthers, everHeard));
     }
 
+    Optional<Message.RouterReport> routerReport() {
+        return router.report(segment);
+    }
+
+    RouterCheck router() {
+        return router;
+    }
+
     State state() {
-        return state;
+        return router.fault() == RouterCheck.Fault.OWN_PORT ? State.DEAD : state;
     }
 }

@@ -6,15 +6,25 @@ import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerId;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** The probed interfaces of this server, and the worst verdict among them for each system. */
 public final class Links {
-    /** State of the port behind an interface. */
-    record Verdict(Link.State state, String interfaceName) {
-        static final Verdict USABLE = new Verdict(Link.State.USABLE, "");
+    /**
+     * State of the port behind an interface.
+     *
+     * @param lostRouter present if the port is dead because this router answers only other servers
+     */
+    record Verdict(Link.State state, String interfaceName, Optional<String> lostRouter) {
+        static final Verdict USABLE = new Verdict(Link.State.USABLE, "", Optional.empty());
 
         String reason(ServerId self) {
+            if (lostRouter.isPresent()) {
+                return "the router %s answers another server, but not %s on interface %s: check its switch port"
+                        .formatted(lostRouter.get(), self, interfaceName);
+            }
             return switch (state) {
                 case USABLE -> "";
                 case UNKNOWN -> "no server has heard " + self + " on interface " + interfaceName + " yet";
@@ -33,7 +43,7 @@ public final class Links {
     private final Map<String, Link> byInterface = new TreeMap<>();
     private Map<String, Verdict> bySystem = new TreeMap<>();
 
-    public void received(ServerId from, Message.LinkReport report) {
+    public void received(ServerId from, Message.SegmentReport report) {
         byInterface.values().forEach(link -> link.received(from, report));
     }
 
@@ -49,7 +59,12 @@ public final class Links {
             link.probed(probe, member);
             for (String system : probe.systems()) {
                 if (link.state().compareTo(verdict(system).state()) > 0) {
-                    bySystem.put(system, new Verdict(link.state(), probe.interfaceName()));
+                    bySystem.put(
+                            system,
+                            new Verdict(
+                                    link.state(),
+                                    probe.interfaceName(),
+                                    link.router().lostRouter()));
                 }
             }
         }
@@ -57,10 +72,26 @@ public final class Links {
     }
 
     /** Returns this round's reports for a server. */
-    public List<Message.LinkReport> takeReports(ServerId to) {
+    public List<Message.SegmentReport> takeReports(ServerId to) {
         return byInterface.values().stream()
-                .flatMap(link -> link.takeReport(to).stream())
+                .<Message.SegmentReport>flatMap(
+                        link -> Stream.concat(link.takeReport(to).stream(), link.routerReport().stream()))
                 .toList();
+    }
+
+    /** Returns the routers that have to be asked in this round. */
+    public List<RouterQuery> takeRouterQueries() {
+        return byInterface.entrySet().stream()
+                .flatMap(it -> it.getValue().router().takeQuery(it.getKey()).stream())
+                .toList();
+    }
+
+    /** Takes the result of a {@link RouterQuery}. It counts from the end of this round. */
+    public void routerQueried(String interfaceName, Optional<String> answeredBy) {
+        Link link = byInterface.get(interfaceName);
+        if (link != null) {
+            link.router().queryEnded(answeredBy);
+        }
     }
 
     public ImmutableMap<String, Boolean> working() {

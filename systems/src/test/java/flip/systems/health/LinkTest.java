@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.ImmutableSortedSet;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerId;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** The verdict of server a on its own port. */
@@ -81,6 +82,56 @@ class LinkTest {
 
         round(true, B);
         assertThat(link.takeReport(B)).isEmpty();
+    }
+
+    /** Runs rounds in which b is up but not heard, and in which both servers have these results of the router. */
+    private Link.State afterQueries(int rounds, boolean isAnswered, boolean isOtherAnswered) {
+        for (int i = 0; i < rounds; i++) {
+            link.router().queryEnded(Optional.of("10.0.0.254").filter(it -> isAnswered));
+            link.received(B, new Message.RouterReport(SEGMENT, isOtherAnswered));
+            after(1, new Message.LinkReport(SEGMENT, false, false, true), true);
+        }
+        return link.state();
+    }
+
+    @Test
+    void theSilenceOfTheRouterCountsOnlyIfItHasAnsweredBefore() {
+        assertThat(afterQueries(20, false, true)).isEqualTo(Link.State.SILENT);
+        assertThat(afterQueries(20, true, true)).isEqualTo(Link.State.SILENT);
+        assertThat(afterQueries(4, false, true)).isEqualTo(Link.State.SILENT);
+        assertThat(afterQueries(1, false, true)).isEqualTo(Link.State.DEAD);
+    }
+
+    @Test
+    void theOnlyServerThatReachesTheRouterHasAUsablePort() {
+        round(true);
+
+        assertThat(afterQueries(5, true, false)).isEqualTo(Link.State.USABLE);
+    }
+
+    @Test
+    void aResultOfTheRouterExpiresWhenNoFurtherQueryEnds() {
+        afterQueries(2, true, true);
+        assertThat(link.routerReport()).contains(new Message.RouterReport(SEGMENT, true));
+
+        after(4, new Message.LinkReport(SEGMENT, false, false, true), true);
+
+        assertThat(link.routerReport()).isEmpty();
+    }
+
+    @Test
+    void theRouterIsAskedOnceAMinuteWhileProbesPass() {
+        int queries = 0;
+        for (int i = 0; i < 3300; i++) {
+            round(true, B);
+            if (link.router().takeQuery("eth0").isPresent()) {
+                link.router().queryEnded(Optional.of("10.0.0.254"));
+                queries += i < 300 ? 0 : 1;
+            }
+        }
+
+        assertThat(queries).isEqualTo(10);
+        assertThat(link.routerReport()).isEmpty();
     }
 
     @Test

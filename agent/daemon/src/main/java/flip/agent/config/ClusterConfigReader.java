@@ -76,7 +76,6 @@ final class ClusterConfigReader {
         addresses.check();
         clusterSpec.ifPresent(addresses::checkGuard);
         clusterSpec.ifPresent(it -> HealthTargets.check(file, it));
-        clusterSpec.ifPresent(it -> WitnessReader.checkPings(file, it));
         return clusterSpec;
     }
 

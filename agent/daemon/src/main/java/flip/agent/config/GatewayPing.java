@@ -5,7 +5,10 @@ import flip.agent.os.IpAddress;
 import flip.membership.protocol.Witness;
 import java.net.Inet6Address;
 
-/** The health check by which a pair with heartbeats on two networks finds a dead switch port. */
+/**
+ * The health check by which a pair with heartbeats on two networks finds a dead switch port even where no link probes
+ * pass.
+ */
 public final class GatewayPing {
     private GatewayPing() {}
 

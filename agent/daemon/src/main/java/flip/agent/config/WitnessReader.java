@@ -4,11 +4,8 @@ import com.google.common.collect.ImmutableList;
 import flip.agent.config.json.Json;
 import flip.agent.config.json.ProblemText;
 import flip.agent.os.IpAddress;
-import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Timing;
 import flip.membership.protocol.Witness;
-import flip.systems.catalog.ClusterSpec;
-import flip.systems.catalog.HealthCheck;
 import flip.systems.catalog.SystemSpec;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -54,34 +51,6 @@ final class WitnessReader {
                     "with a witness, gossip_interval must be at most a third of ping_timeout",
                     "Lower \"gossip_interval\" to %d, or raise \"ping_timeout\" to %d."
                             .formatted(timing.pingTimeout().toMillis() / 3, shortestTimeout.toMillis()));
-        }
-    }
-
-    /**
-     * Asks for a ping check where the heartbeats survive a dead switch port. A pair has no third server that could tell
-     * whose port it is, but the gateway can.
-     */
-    static void checkPings(JsonFields file, ClusterSpec clusterSpec) {
-        ClusterConfig configuration = clusterSpec.configuration();
-        if (!(configuration.witness() instanceof Witness.Gateway gateway)
-                || configuration.roster().servers().stream()
-                        .allMatch(it -> it.hosts().size() == 1)) {
-            return;
-        }
-        Json.ObjectNode written = file.object().object("cluster").object("system");
-        for (SystemSpec spec : clusterSpec.systems().values()) {
-            boolean pings = spec.supervision().health().stream().anyMatch(it -> it.kind() == HealthCheck.Kind.PING);
-            if (!pings && !WatchedAddresses.of(spec).isEmpty()) {
-                String check = GatewayPing.check(
-                        gateway, WatchedAddresses.interfaces(spec).asList().get(0));
-                file.problems()
-                        .warning(
-                                written.object(spec.name()).position(),
-                                ("with heartbeats on two networks, the addresses of \"%s\" would not"
-                                                + " move away from a dead switch port")
-                                        .formatted(spec.name()),
-                                "Add %s to its \"health\".".formatted(check));
-            }
         }
     }
 

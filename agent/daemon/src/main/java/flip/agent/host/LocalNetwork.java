@@ -153,7 +153,7 @@ final class LocalNetwork {
         List<String> hosts =
                 roster.find(self).stream().flatMap(it -> it.hosts().stream()).toList();
         int port = roster.servers().stream().mapToInt(Server::port).min().orElseThrow();
-        Set<InetAddress> moving = configured.stream().map(Watched::address).collect(ImmutableSet.toImmutableSet());
+        ImmutableSet<InetAddress> moving = moving();
         ImmutableListMultimap<String, Watched> byInterface = Multimaps.index(configured, this::main);
         ImmutableList.Builder<ProbedInterface> probed = ImmutableList.builder();
         for (String name : byInterface.keySet()) {
@@ -172,7 +172,12 @@ final class LocalNetwork {
                         .map(it -> it.name().system())
                         .toList();
                 probed.add(new ProbedInterface(
-                        device, port, Wire.digest(first.toString()), ImmutableSortedSet.copyOf(systems), sources));
+                        device,
+                        port,
+                        Wire.digest(first.toString()),
+                        ImmutableSortedSet.copyOf(systems),
+                        sources,
+                        moving));
             }
         }
         return probed.build();

@@ -4,14 +4,17 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedSet;
 import flip.agent.config.Settings;
 import flip.agent.host.ProbedInterface;
+import flip.agent.host.Routers;
 import flip.agent.net.LinkSocket;
 import flip.agent.net.SealedEndpoint;
+import flip.agent.os.Threads;
 import flip.membership.protocol.Roster;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.event.Event;
 import flip.systems.health.LinkProbe;
+import flip.systems.health.RouterQuery;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -22,13 +25,15 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends link probes on the interfaces of addresses, and tells the node whose probes arrive.
+ * Sends link probes on the interfaces of addresses, and tells the node whose probes arrive. It also asks the routers of
+ * those interfaces when the node wants that.
  *
  * <p>Rounds run on the event loop, which has the keys. Sockets are opened and closed elsewhere: joining or leaving a
  * group may wait for seconds while the kernel changes an interface.
@@ -50,6 +55,9 @@ final class LinkProber implements NodeAdapter, AutoCloseable {
     private final NodeInput node;
     private final SealedEndpoint endpoint;
     private final EventLoop loop;
+
+    /** Interfaces whose router is being asked. */
+    private final Set<String> querying = ConcurrentHashMap.newKeySet();
 
     // Guarded by this object.
     private Map<Binding, LinkSocket> sockets = new HashMap<>();
@@ -203,6 +211,29 @@ final class LinkProber implements NodeAdapter, AutoCloseable {
             } catch (IOException e) {
                 log.debug("a link probe on {} is not sent: {}", name, e.toString());
             }
+        }
+    }
+
+    /** Starts a query, unless the last one on that interface is still running. Only on the event loop. */
+    void askRouter(RouterQuery query) {
+        for (Target target : targets) {
+            if (target.link().device().getName().equals(query.interfaceName()) && querying.add(query.interfaceName())) {
+                try {
+                    Threads.POOL.execute(() -> runQuery(target.link(), query));
+                } catch (OutOfMemoryError e) {
+                    querying.remove(query.interfaceName()); // This host cannot start a thread now. The node asks again.
+                }
+            }
+        }
+    }
+
+    private void runQuery(ProbedInterface link, RouterQuery query) {
+        try {
+            node.submit(new Event.RouterQueried(query.interfaceName(), Routers.ask(link, query)));
+        } catch (IOException e) {
+            log.debug("cannot ask the router on {}: {}", query.interfaceName(), e.toString());
+        } finally {
+            querying.remove(query.interfaceName());
         }
     }
 

@@ -26,6 +26,7 @@ import flip.systems.event.LastWillMessages;
 import flip.systems.event.Passing;
 import flip.systems.event.Run;
 import flip.systems.event.StateChange;
+import flip.systems.health.RouterQuery;
 import flip.systems.status.NodeStatus;
 import io.netty.channel.EventLoop;
 import java.net.InetSocketAddress;
@@ -84,6 +85,7 @@ public final class NodeLoop {
     private final HostAdapter host;
     private final ReachabilityAdapter reachability;
     private final WitnessAdapter witness;
+    private final LinkProber links;
     private final List<NodeAdapter> adapters;
     private final World world;
     private final SnapshotPublisher snapshots;
@@ -145,7 +147,7 @@ public final class NodeLoop {
         WatchAdapter watch = new WatchAdapter(
                 services.watch(), settings, clock, node::leaseUntil, this::submitHostEvent, this::execute);
         RunDispatcher runs = new RunDispatcher(node, input, services, drivers, watch, lease);
-        LinkProber links = new LinkProber(settings, input, endpoint, loop);
+        links = new LinkProber(settings, input, endpoint, loop);
         slowReleases = new SlowReleases(settings.dataDir());
         host = new HostAdapter(settings, endpoint::address, node, input, clock, services, links, watch::holds);
         reachability = new ReachabilityAdapter(self, node, input, loop, clock, addresses::of);
@@ -564,6 +566,11 @@ public final class NodeLoop {
         @Override
         public void askWitness(WitnessRequest request) {
             witness.ask(request);
+        }
+
+        @Override
+        public void askRouter(RouterQuery query) {
+            links.askRouter(query);
         }
 
         @Override

@@ -94,15 +94,10 @@ class WitnessReaderTest {
     }
 
     @Test
-    void aGatewayBesideHeartbeatsOnTwoNetworksAsksForAPingCheck() {
+    void heartbeatsOnTwoNetworksNeedNoPingCheck() {
         String twoNetworks = GATEWAY.replaceAll("\"10.0.0.(1[12])\"", "[$0, \"10.1.0.$1\"]");
-        String check = "{\"ping\": \"10.0.0.1\", \"penalty\": 100}";
 
-        assertThat(Fixtures.problems(twoNetworks))
-                .contains("warning", "would not move away from a dead switch port", check);
-        assertThat(Fixtures.problems(twoNetworks.replace("\"driver\"", "\"health\": [" + check + "], \"driver\"")))
-                .isEmpty();
-        assertThat(Fixtures.problems(GATEWAY)).isEmpty();
+        assertThat(Fixtures.problems(twoNetworks)).isEmpty();
     }
 
     @Test

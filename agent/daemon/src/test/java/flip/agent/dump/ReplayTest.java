@@ -227,6 +227,7 @@ class ReplayTest {
                 new Event.Removed("a system", text),
                 new Event.LinksProbed(ImmutableList.of(new LinkProbe(
                         text, -1, ImmutableSortedSet.of("ip"), true, ImmutableSortedSet.of(new ServerId("a")), false))),
+                new Event.RouterQueried(text, Optional.of("fe80::1")),
                 new Event.Validated(3, ImmutableSortedSet.of("ip")),
                 new Event.LocksChanged(ImmutableSortedSet.of("/db", text)),
                 new Event.LeaderReturned(),

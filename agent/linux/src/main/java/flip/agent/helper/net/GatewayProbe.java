@@ -72,8 +72,22 @@ public final class GatewayProbe implements AutoCloseable {
      */
     public Result ask(IpAddress gateway, Set<InetAddress> moving, List<Target> targets, Duration timeout)
             throws IOException {
-        DirectRoute route = routeTo(gateway);
-        AddressKey gatewayKey = listenFor(route.index(), gateway.inetAddress());
+        return ask(gateway.inetAddress(), routeTo(gateway), moving, targets, timeout);
+    }
+
+    /**
+     * Asks only for a gateway, by a way that the kernel's routes need not have, and returns whether it answers.
+     *
+     * @throws IOException if the question cannot be asked
+     */
+    public boolean answers(InetAddress gateway, DirectRoute route, Duration timeout) throws IOException {
+        return ask(gateway, route, Set.of(), List.of(), timeout).gatewayAnswers();
+    }
+
+    private Result ask(
+            InetAddress gateway, DirectRoute route, Set<InetAddress> moving, List<Target> targets, Duration timeout)
+            throws IOException {
+        AddressKey gatewayKey = listenFor(route.index(), gateway);
         Optional<InetAddress> source = route.source().filter(it -> it instanceof Inet4Address && !moving.contains(it));
         List<AddressKey> addresses = listenFor(targets);
 
