@@ -12,6 +12,7 @@ import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.Owners;
+import flip.membership.protocol.PrimaryHistory;
 import flip.membership.protocol.RecoveryHistory;
 import flip.membership.protocol.RecoveryOrder;
 import flip.membership.protocol.Server;
@@ -269,7 +270,7 @@ final class ViewBuilder {
                 .inForce(base)
                 .map(former ->
                         placer.place(former, base, knownConfigs.inForce(next).orElseThrow(), next))
-                .orElseGet(() -> base.owners().copiedFrom(base)));
+                .orElseGet(() -> next.owners().copiedFrom(base)));
     }
 
     View view() {
@@ -285,7 +286,7 @@ final class ViewBuilder {
                 keptConditions(),
                 recoveryHistory,
                 witness,
-                base.owners(),
+                base.owners().with(PrimaryHistory.of(base.epoch() + 1, PrimaryHistory.in(base))),
                 base.extensions());
     }
 }

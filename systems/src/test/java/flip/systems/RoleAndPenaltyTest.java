@@ -89,7 +89,9 @@ class RoleAndPenaltyTest {
         assertOn("b");
         assertThat(acquisitions("b")).isOne();
         fail("b", ROLE);
-        assertOn("a");
+        assertThat(all.table()).as("a is stale").isEmpty();
+        pass("b", ROLE);
+        assertOn("b");
         assertThat(all.mostHolders).containsEntry("x", 1);
     }
 

@@ -22,6 +22,7 @@ public final class Checks {
     private final Stability stability = new Stability();
     private final OneLeader oneLeader = new OneLeader();
     private final NoLoss noLoss;
+    private final NoStalePrimary stalePrimaries;
     private final DocumentedTables tables;
     private final OneViewPerEpoch views = new OneViewPerEpoch(chosenViews);
     private List<Invariant> everywhere;
@@ -34,6 +35,7 @@ public final class Checks {
     public Checks(GroundTruth truth) {
         partition = new NothingMovesInPartition(truth);
         noLoss = new NoLoss(truth, chosenViews);
+        stalePrimaries = new NoStalePrimary(truth);
         tables = new DocumentedTables(truth);
         quorum = new QuorumAgreed(truth, chosenViews);
         orders = new ConfirmedChangesSurvive(truth, chosenViews);
@@ -51,7 +53,8 @@ public final class Checks {
                 new LeaseIsOver(truth),
                 new NoRevival(),
                 new OneWinner(),
-                new FitComesFirst(truth),
+                stalePrimaries, // Before I13, which asks it about the same view.
+                new FitComesFirst(truth, stalePrimaries),
                 new FenceComesFirst(truth),
                 orders,
                 new LeaseOutweighsRivals(truth));
@@ -169,6 +172,11 @@ public final class Checks {
     /** The check of I6, for the time after the faults. */
     public NoLoss noLoss() {
         return noLoss;
+    }
+
+    /** The check of I26, which knows the stale primaries. */
+    public NoStalePrimary stalePrimaries() {
+        return stalePrimaries;
     }
 
     /** The check of I7, which must know when a total partition begins and ends. */

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -38,9 +39,11 @@ import java.util.stream.Stream;
  */
 final class FitComesFirst implements Invariant {
     private final GroundTruth truth;
+    private final NoStalePrimary stalePrimaries;
 
-    FitComesFirst(GroundTruth truth) {
+    FitComesFirst(GroundTruth truth, NoStalePrimary stalePrimaries) {
         this.truth = truth;
+        this.stalePrimaries = stalePrimaries;
     }
 
     @Override
@@ -81,7 +84,15 @@ final class FitComesFirst implements Invariant {
                         .anyMatch(it -> it.kind() == Order.Kind.DRAIN_STEP
                                 && it.concerns(spec.name(), group.name())
                                 && to.contains(new ServerId(it.server())));
-                new Transition(spec, group, before, view, isOrdered, isFailback, hasDrillEnded || isDrainAborted)
+                new Transition(
+                                spec,
+                                group,
+                                before,
+                                view,
+                                stalePrimaries.ruledOut(view, spec.name()),
+                                isOrdered,
+                                isFailback,
+                                hasDrillEnded || isDrainAborted)
                         .fault(from, to)
                         .ifPresent(fault -> {
                             throw new Violation(
@@ -98,6 +109,7 @@ final class FitComesFirst implements Invariant {
             DataGroup group,
             View before,
             View view,
+            Set<ServerId> stale,
             boolean isOrdered,
             boolean isFailback,
             boolean isReturning) {
@@ -172,6 +184,7 @@ final class FitComesFirst implements Invariant {
         private List<ServerId> able() {
             List<ServerId> usable = spec.servers().stream()
                     .filter(it -> isUsable(it) && (!needsRole() || health(it).role() == ServiceRole.PRIMARY))
+                    .filter(it -> !stale.contains(it))
                     .toList();
             List<ServerId> allowed = usable.stream()
                     .filter(it -> !hasTurnToReboot(it) || isLastResort(it, usable))

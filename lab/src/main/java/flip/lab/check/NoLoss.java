@@ -129,6 +129,10 @@ public final class NoLoss {
                 && health.now().equals(health.next())
                 && health.with(Flag.CHECK_FAILS, false)
                                 .with(Flag.ALL_CHECKS_FAIL, false)
+                                // A replica with a failing check is not live.
+                                .with(
+                                        Flag.REPLICA_UNCONFIRMED,
+                                        health.has(Flag.REPLICA_UNCONFIRMED) && health.penalty() == 0)
                                 .flagBits()
                         == 0
                 && (health.penalty() > 0 || (health.now().isOk() && (spec.isFollower() || spec.hasRoleCheck())));

@@ -191,12 +191,22 @@ final class GroupObserver {
         private boolean couldServe(SimHost host) {
             return host.works()
                     && gradeOf(host) != Grade.FAILED
+                    && !isStale(host)
                     && !quorum.document().revision().isPaused()
                     && group.orders().stream()
                             .noneMatch(it -> !it.isMove()
                                     && it.server().equals(host.id().value())
                                     && !(spec.isFollower()
                                             && it.drains(host.id().value())));
+        }
+
+        private boolean isStale(SimHost host) {
+            return spec.hasSinglePrimary()
+                    && cluster.checks()
+                            .chosenViews()
+                            .highest()
+                            .filter(it -> cluster.checks().stalePrimaries().isStale(it, spec.name(), host.id()))
+                            .isPresent();
         }
 
         private boolean holdsAll(SimHost host) {

@@ -77,18 +77,27 @@ final class OperatorPhase {
             host.scripts().repair();
             cluster.startUnlessOff(host);
         }
+        if (monitor.document().systems().values().stream().anyMatch(SystemSpec::hasSinglePrimary)) {
+            // Any server may be a stale primary by now, so all are rebuilt as replicas before one is promoted.
+            repairServices(false);
+        }
+        repairServices(true);
+        Order failback = Order.failbackOfAll(
+                new Order.Metadata("operator", cluster.elapsed().toMillis(), 0, ""));
+        cluster.proposer()
+                .propose(members().get(0), draft -> draft.removeIf(it -> true).add(failback));
+    }
+
+    private void repairServices(boolean withPrimary) {
         for (SystemSpec spec : monitor.document().systems().values()) {
             cluster.hosts()
-                    .forEach(it -> it.health().repair(spec, spec.servers().indexOf(it.id()) == 0));
+                    .forEach(it -> it.health()
+                            .repair(spec, withPrimary && spec.servers().indexOf(it.id()) == 0));
             // A slow write that is under way, and one that waits for it, still take their time.
             cluster.simulation().disturbances().disturb(spec.name(), DegradedPhase.MAX_WRITE.multipliedBy(2));
         }
         // A down that has failed for long is tried again only after 30 s.
         cluster.run(CALM_TIME);
-        Order failback = Order.failbackOfAll(
-                new Order.Metadata("operator", cluster.elapsed().toMillis(), 0, ""));
-        cluster.proposer()
-                .propose(members().get(0), draft -> draft.removeIf(it -> true).add(failback));
     }
 
     void requireHealthy() {

@@ -49,7 +49,10 @@ final class SimHealthChecks {
     private final Simulation simulation;
     private final Set<Target> failing = new LinkedHashSet<>();
 
-    /** Checks whose service is dead, so that they fail at once. Other failures are timeouts. */
+    /**
+     * Checks whose service is dead, so that they fail at once. So does the role check of a replica. Other failures are
+     * timeouts.
+     */
     private final Set<Target> dead = new LinkedHashSet<>();
 
     private final Map<String, Event.Checked> hostFindings = new TreeMap<>();
@@ -113,8 +116,9 @@ final class SimHealthChecks {
         }
         if (!host.isPaused()) {
             Optional<String> failure = fails(target) ? Optional.of("by chance") : Optional.empty();
-            report(List.of(
-                    new Event.Probed(target.system(), id, failure, failure.isPresent() && !dead.contains(target))));
+            boolean isReplica = target.check().role() && failsWhenCalm(target);
+            report(List.of(new Event.Probed(
+                    target.system(), id, failure, failure.isPresent() && !dead.contains(target) && !isReplica)));
         }
         simulation.after(target.check().interval().toNanos(), () -> probe(target, id, mine));
     }

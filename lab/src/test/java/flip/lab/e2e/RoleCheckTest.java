@@ -50,6 +50,21 @@ class RoleCheckTest {
         Files.delete(first);
         fixture.awaitAnswer(FIRST, "flip1");
         fixture.awaitStatus("flip2", it -> it.problems().isEmpty());
+
+        ClusterFile mistyped =
+                file.copy().with("ip", "{'health': [{'file': '%s.filp1', 'role': true}]}".formatted(check));
+        String next = fixture.script("next.json", mistyped.json().toString(), "rw-------");
+        assertThat(fixture.refused("flip2", "apply", next, "--yes")).contains("takes system ip away from flip1");
+
+        fixture.crash("flip");
+        fixture.awaitStatus("flip2", it -> it.stateOf("flip").equals("down"));
+        Files.createFile(first);
+        fixture.bootAndStart("flip");
+        fixture.awaitProblem("flip2", "flip is a stale primary");
+        Files.delete(Path.of(check + ".flip1"));
+        fixture.awaitProblem("flip2", "no owner: the primary flip is stale");
+        fixture.ask("flip2", "move", "ip", FIRST, "flip");
+        fixture.awaitAnswer(FIRST, "flip");
         fixture.assertNeverOnTwoSince(begun);
     }
 }

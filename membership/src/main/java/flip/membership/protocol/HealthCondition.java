@@ -37,7 +37,12 @@ public record HealthCondition(Grade now, Grade next, ServiceRole role, boolean r
         /** The server is not ready, because it has just flapped or paused. It may soon fail again. */
         UNSTABLE(256),
         /** The server still serves, but its grade has just got worse. */
-        WORSENED(512);
+        WORSENED(512),
+        /**
+         * The server is no primary, but its checks have not shown that it is a live replica. The flag has this sense
+         * because version 1.x never sets it, and the replicas of that version must count as live.
+         */
+        REPLICA_UNCONFIRMED(1024);
 
         private final long bit;
 
@@ -124,6 +129,11 @@ public record HealthCondition(Grade now, Grade next, ServiceRole role, boolean r
     /** Returns whether clients would get no service on this server. */
     public boolean isOutOfService() {
         return now.isFailed() || has(Flag.ALL_CHECKS_FAIL);
+    }
+
+    /** Returns whether the server fails its role check while its service runs, so that it is no stale primary. */
+    public boolean isLiveReplica() {
+        return role == ServiceRole.STANDBY && !has(Flag.REPLICA_UNCONFIRMED) && !isOutOfService();
     }
 
     /** Returns whether the server gives no service, or has just got worse. A lasting penalty does not count. */

@@ -13,11 +13,20 @@ import java.util.Optional;
  * @param systems differences of each system that has any
  * @param formerlyAvailable present while a placement is due, because the proposer lacked the document. The owners then
  *     refer to these servers, which were available at the last placement
+ * @param history what the next placement has to know about earlier primaries
  */
 public record Owners(
-        ImmutableSortedMap<String, Overrides> systems, Optional<ImmutableSortedSet<ServerId>> formerlyAvailable) {
+        ImmutableSortedMap<String, Overrides> systems,
+        Optional<ImmutableSortedSet<ServerId>> formerlyAvailable,
+        PrimaryHistory history) {
     /** Each group is on its first available server. */
     public static final Owners DEFAULT = new Owners(ImmutableSortedMap.of(), Optional.empty());
+
+    /** Makes owners without a history. */
+    public Owners(
+            ImmutableSortedMap<String, Overrides> systems, Optional<ImmutableSortedSet<ServerId>> formerlyAvailable) {
+        this(systems, formerlyAvailable, PrimaryHistory.NONE);
+    }
 
     /**
      * Differences of one system.
@@ -37,6 +46,11 @@ public record Owners(
         return formerlyAvailable.isPresent();
     }
 
+    /** Returns these owners with another history. */
+    public Owners with(PrimaryHistory other) {
+        return new Owners(systems, formerlyAvailable, other);
+    }
+
     /** Returns these owners of a view for the next one, with the same meaning and marked as due. */
     public Owners copiedFrom(View view) {
         return isDue()
@@ -44,6 +58,7 @@ public record Owners(
                 : new Owners(
                         systems,
                         Optional.of(ImmutableSortedSet.copyOf(
-                                Sets.filter(view.serverStates().keySet(), view::isAvailable))));
+                                Sets.filter(view.serverStates().keySet(), view::isAvailable))),
+                        history);
     }
 }

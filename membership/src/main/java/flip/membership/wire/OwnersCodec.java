@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Owners;
+import flip.membership.protocol.PrimaryHistory;
 import flip.membership.protocol.Roster;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
@@ -43,6 +44,19 @@ final class OwnersCodec {
     private static final WireList<ServerId> AVAILABLE = new WireList<>(
             "available servers", View.MAX_SERVERS, 2, WireWriter::id, in -> in.id("an available server"));
 
+    private static final WireList<Map.Entry<String, PrimaryHistory.Entry>> HISTORIES = new WireList<>(
+            "systems with a history of primaries",
+            ClusterConfig.MAX_BYTES,
+            3,
+            (out, system) -> {
+                out.text(system.getKey(), ViewCodec.MAX_NAME_LENGTH);
+                SERVERS.write(out, system.getValue().stale());
+                SERVERS.write(out, system.getValue().lastOwners());
+            },
+            in -> Map.entry(
+                    in.text("a system's name", ViewCodec.MAX_NAME_LENGTH),
+                    new PrimaryHistory.Entry(readServers(in), readServers(in))));
+
     private OwnersCodec() {}
 
     static void write(WireWriter out, Owners owners) {
@@ -57,6 +71,17 @@ final class OwnersCodec {
                 in.flag("whether a placement is due")
                         ? Optional.of(ImmutableSortedSet.copyOf(AVAILABLE.readSorted(in, Function.identity())))
                         : Optional.empty());
+    }
+
+    static void writeHistory(WireWriter out, PrimaryHistory history) {
+        out.number(history.epoch());
+        HISTORIES.write(out, history.systems().entrySet());
+    }
+
+    static PrimaryHistory readHistory(WireReader in) throws WireException {
+        return new PrimaryHistory(
+                in.number("the epoch of a history of primaries"),
+                ImmutableSortedMap.copyOf(HISTORIES.readSorted(in, Map.Entry::getKey)));
     }
 
     private static ImmutableSortedSet<Integer> readServers(WireReader in) throws WireException {

@@ -8,6 +8,7 @@ import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.Owners;
+import flip.membership.protocol.PrimaryHistory;
 import flip.membership.protocol.RecoveryHistory;
 import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
@@ -80,6 +81,10 @@ public final class ViewCodec {
     private static final Section<Owners> OWNER_SECTION =
             new Section<>(7, Owners.DEFAULT, OwnersCodec::write, OwnersCodec::read);
 
+    /** Needs no new protocol level, because all versions read the same owners from a view, with or without it. */
+    private static final Section<PrimaryHistory> PRIMARY_SECTION =
+            new Section<>(8, PrimaryHistory.NONE, OwnersCodec::writeHistory, OwnersCodec::readHistory);
+
     /** Known kind of section. A view without it has the value {@code absent}. */
     private record Section<T>(long tag, T absent, BiConsumer<WireWriter, T> writer, WireList.Reader<T> reader) {
         void put(Map<Long, WireWriter> sections, T value) {
@@ -118,7 +123,8 @@ public final class ViewCodec {
         HISTORY_SECTION.put(sections, view.recoveryHistory());
         WITNESS_SECTION.put(sections, view.witness());
         LEVEL_SECTION.put(sections, view.extensions().level());
-        OWNER_SECTION.put(sections, view.owners());
+        OWNER_SECTION.put(sections, view.owners().with(PrimaryHistory.NONE));
+        PRIMARY_SECTION.put(sections, view.owners().history());
         view.extensions().sections().forEach((tag, bytes) -> {
             WireWriter section = new WireWriter();
             bytes.forEach(section::octet);
@@ -186,7 +192,7 @@ public final class ViewCodec {
                 CONDITION_SECTION.take(sections),
                 HISTORY_SECTION.take(sections),
                 WITNESS_SECTION.take(sections),
-                OWNER_SECTION.take(sections),
+                OWNER_SECTION.take(sections).with(PRIMARY_SECTION.take(sections)),
                 new ViewExtensions(
                         LEVEL_SECTION.take(sections),
                         ImmutableSortedMap.copyOf(Maps.transformValues(sections, WireReader::rest))));

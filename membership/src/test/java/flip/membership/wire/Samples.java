@@ -24,6 +24,7 @@ import flip.membership.protocol.OverdueGroups;
 import flip.membership.protocol.Owners;
 import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.PossibleHoldings;
+import flip.membership.protocol.PrimaryHistory;
 import flip.membership.protocol.RecoveryHistory;
 import flip.membership.protocol.RecoveryOrder;
 import flip.membership.protocol.ReleaseProgress;
@@ -366,6 +367,7 @@ public final class Samples {
                 .put("chosen-with-extensions", new Message.Chosen(extended(view(), 2)))
                 .put("chosen-with-owners", new Message.Chosen(view().with(owners())))
                 .put("chosen-with-due-owners", new Message.Chosen(view().with(owners().copiedFrom(view()))))
+                .put("chosen-with-primary-history", new Message.Chosen(view().with(owners().with(primaryHistory()))))
                 .put("view-wanted", new Message.ViewWanted())
                 .put("configuration-wanted", new Message.ConfigurationWanted(new ConfigVersion(2, 3)))
                 .put("configuration-offered", new Message.ConfigurationOffered(new ConfigVersion(2, 9), "{}"))
@@ -426,6 +428,13 @@ public final class Samples {
                         new HealthCondition(new Grade(300), Grade.AVOIDED, ServiceRole.STANDBY, true, 1L << 40, "no")),
                 ImmutableSortedSet.of("web"),
                 ImmutableSortedSet.of(new Fence("ip", FLIP, new Incarnation(11, 2))));
+    }
+
+    private static PrimaryHistory primaryHistory() {
+        return new PrimaryHistory(
+                view().epoch(),
+                ImmutableSortedMap.of(
+                        "ip", new PrimaryHistory.Entry(ImmutableSortedSet.of(0, 254), ImmutableSortedSet.of(1))));
     }
 
     private static Owners owners() {

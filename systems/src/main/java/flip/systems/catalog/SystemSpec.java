@@ -139,9 +139,14 @@ public record SystemSpec(
         return supervision.health().stream().anyMatch(HealthCheck::role);
     }
 
+    /** Returns whether only one server should pass the role checks at a time. */
+    public boolean hasSinglePrimary() {
+        return hasRoleCheck() && kind != Kind.REPLICATE;
+    }
+
     /** Returns whether a leader or a primary decides where the data are. They then go home only on an order. */
     public boolean followsRole() {
-        return isFollower() || (hasRoleCheck() && kind != Kind.REPLICATE);
+        return isFollower() || hasSinglePrimary();
     }
 
     /**

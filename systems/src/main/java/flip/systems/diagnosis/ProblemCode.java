@@ -40,6 +40,7 @@ public enum ProblemCode {
     EXCLUDED(Severity.ERROR),
     OUTDATED_SETTINGS(Severity.ERROR),
     UNFIT(Severity.ERROR),
+    STALE_PRIMARY(Severity.ERROR),
     MULTIPLE_PRIMARIES(Severity.ERROR),
     FAILBACK_WAITING(Severity.NOTICE),
     ALERT_FAILED(Severity.WARNING),

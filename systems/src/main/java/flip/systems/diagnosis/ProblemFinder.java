@@ -274,9 +274,18 @@ final class ProblemFinder {
 
     private void addPrimaries(SystemSpec spec) {
         List<ServerId> primaries = Primaries.of(spec, view);
-        if (primaries.size() > 1 && spec.kind() != SystemSpec.Kind.REPLICATE) {
+        if (primaries.size() > 1 && spec.hasSinglePrimary()) {
             findings.add(
                     Finding.of(ProblemCode.MULTIPLE_PRIMARIES).in(spec.name()).involving(primaries));
+        }
+        for (ServerId server : Primaries.stale(spec, view)) {
+            HealthCondition health = view.health(server, spec.name());
+            // A server that is down, or whose database is, has a problem of its own already.
+            if (primaries.contains(server) || (view.isUp(server) && !health.isOutOfService())) {
+                findings.add(Finding.of(ProblemCode.STALE_PRIMARY, server)
+                        .in(spec.name())
+                        .with(new Detail.Health(health)));
+            }
         }
     }
 

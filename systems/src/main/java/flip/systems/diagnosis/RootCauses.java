@@ -38,7 +38,9 @@ final class RootCauses {
         /** A server cannot run the driver or the scripts of a system. */
         NO_TOOL,
         /** A datum has failed on a server. */
-        FAILED
+        FAILED,
+        /** A system has a stale primary. */
+        STALE
     }
 
     /** What holds for a server, with the system, datum or reason that it is about. Either may be empty. */
@@ -139,6 +141,7 @@ final class RootCauses {
                         .map(it -> new Condition(Kind.NO_TOOL, server, it))
                         .toList();
             case SCRIPT_FAILED -> List.of(new Condition(Kind.FAILED, server, datum(finding)));
+            case STALE_PRIMARY -> List.of(new Condition(Kind.STALE, "", system));
             default -> List.of();
         };
     }
@@ -173,6 +176,7 @@ final class RootCauses {
                 finding.cause() == Cause.NO_LEADER ? List.of() : List.of(Condition.anyServerIsUnfit(system));
             case UNFIT -> finding.cause() == Cause.DRIVER_FAILED ? List.of(noTool, reason) : List.of(reason);
             case SCRIPT_FAILED, KERNEL_LEASE_MISSING -> List.of(noTool);
+            case MULTIPLE_PRIMARIES -> List.of(new Condition(Kind.STALE, "", system));
             case EXCLUDED -> List.of(noTool, failed);
             default -> List.of();
         };

@@ -101,6 +101,15 @@ final class CheckState {
         return isFailing() && last.isPresent() && !wasSlow && hasPassedSince(now.minus(HoldDown.WINDOW));
     }
 
+    boolean hasFailedLastTry() {
+        return last.isPresent();
+    }
+
+    /** Returns whether the last try suggests an overload. */
+    boolean wasSlow() {
+        return wasSlow;
+    }
+
     /** Returns whether a try has failed, and the check has not recovered from that. */
     boolean hasUnrecoveredFailure() {
         return tried && condition.fitness() != Fitness.FIT;

@@ -24,6 +24,8 @@ public final class SystemHealth {
     /** State of each configured check, by {@link HealthCheck#id}. */
     private final Map<Long, CheckState> checks = new LinkedHashMap<>();
 
+    private final ReplicaDetector replica = new ReplicaDetector();
+
     private HealthCondition host = HealthCondition.FIT;
     private HealthCondition link = HealthCondition.FIT;
 
@@ -92,9 +94,14 @@ public final class SystemHealth {
         HealthCondition before = state.condition();
         boolean wasUnproven = state.isUnproven();
         boolean wasDead = state.isDead(now);
+        boolean wasLiveReplica = replica.isLiveReplica();
         state.tried(now, failure, isSlow);
         updateRole();
-        return !state.condition().equals(before) || state.isUnproven() != wasUnproven || state.isDead(now) != wasDead;
+        replica.tried(state, checks.values());
+        return replica.isLiveReplica() != wasLiveReplica
+                || !state.condition().equals(before)
+                || state.isUnproven() != wasUnproven
+                || state.isDead(now) != wasDead;
     }
 
     /** Sets whether only host and link count. The checks keep their state meanwhile. */
@@ -186,7 +193,8 @@ public final class SystemHealth {
                                 && serviceChecks()
                                         .allMatch(it -> it.check().isAdvisory()
                                                 || it.next(now).isOk()))
-                .with(Flag.ALL_CHECKS_FAIL, failsAllChecks());
+                .with(Flag.ALL_CHECKS_FAIL, failsAllChecks())
+                .with(Flag.REPLICA_UNCONFIRMED, role == ServiceRole.STANDBY && !replica.isLiveReplica());
     }
 
     private boolean failsAllChecks() {

@@ -49,14 +49,25 @@ public final class Candidates {
     /** Results of {@link #fittest}. Thousands of groups have the same candidates. */
     private final Map<ImmutableSet<ServerId>, ImmutableSet<ServerId>> fittestAmong = new LinkedHashMap<>();
 
-    /** Reads the reports, and passes each through {@code adjustment}. */
-    Candidates(SystemSpec spec, View view, BiFunction<ServerId, HealthCondition, HealthCondition> adjustment) {
+    /**
+     * Reads the reports, and passes each through {@code adjustment}.
+     *
+     * @param stale primaries that get nothing
+     */
+    Candidates(
+            SystemSpec spec,
+            View view,
+            Set<ServerId> stale,
+            BiFunction<ServerId, HealthCondition, HealthCondition> adjustment) {
         this.spec = spec;
         this.view = view;
         health = Maps.toMap(spec.servers(), it -> adjustment.apply(it, comparedHealth(spec, view, it)));
         allowed = only(
                 spec.servers(),
-                it -> isUsable(it) && !Leadership.lacksLock(spec, view, it) && !Primaries.lacksRole(spec, view, it));
+                it -> isUsable(it)
+                        && !Leadership.lacksLock(spec, view, it)
+                        && !Primaries.lacksRole(spec, view, it)
+                        && !stale.contains(it));
         unstable = only(allowed, it -> health(it).isUnstable());
         excludedGroups = view.exclusions().stream()
                 .filter(it -> it.system().equals(spec.name()))
@@ -67,7 +78,7 @@ public final class Candidates {
     }
 
     Candidates(SystemSpec spec, View view) {
-        this(spec, view, (server, report) -> report);
+        this(spec, view, Set.of(), (server, report) -> report);
     }
 
     /** Returns the report of a server. A missing route makes it avoided while another server routes better. */
@@ -219,6 +230,7 @@ public final class Candidates {
     public static boolean isEligible(SystemSpec spec, View view, ServerId server, DataGroup group) {
         return group.blockingOrder(server).isEmpty()
                 && !Primaries.lacksRole(spec, view, server)
+                && !Primaries.stale(spec, view).contains(server)
                 && !view.isExcluded(server, spec.name(), group.name());
     }
 

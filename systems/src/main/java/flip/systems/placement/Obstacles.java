@@ -117,6 +117,9 @@ public final class Obstacles {
         if (Primaries.rulesOut(spec, view, server)) {
             return Optional.of("a replica");
         }
+        if (Primaries.stale(spec, view).contains(server)) {
+            return Optional.of("stale (it may lack the latest writes)");
+        }
         HealthCondition health = Candidates.health(spec, view, server);
         if (health.failsCheck()) {
             return Optional.of("failing its health check");
@@ -137,7 +140,7 @@ public final class Obstacles {
         if (health.fitness() == Fitness.FALLING) {
             return Optional.of("not known to be healthy");
         }
-        if (spec.hasRoleCheck() && spec.followsRole() && health.role() == ServiceRole.PRIMARY) {
+        if (spec.hasSinglePrimary() && health.role() == ServiceRole.PRIMARY) {
             return Optional.of("a second primary");
         }
         if (owners.stream().anyMatch(it -> view.health(it, spec.name()).has(Flag.HOLD_DOWN))) {

@@ -48,7 +48,7 @@ public final class Placement {
     private Placement(SystemSpec spec, Predicate<ServerId> isAvailable, Owners.Overrides overrides) {
         this.spec = spec;
         this.overrides = overrides;
-        List<ServerId> skipped = servers(overrides.skipped());
+        List<ServerId> skipped = servers(spec, overrides.skipped());
         usual = ImmutableSet.copyOf(
                 Iterables.filter(spec.servers(), it -> isAvailable.test(it) && !skipped.contains(it)));
     }
@@ -72,11 +72,16 @@ public final class Placement {
                         String::compareTo, at -> spec.groups().get(at).name(), placement::owners));
     }
 
+    /** Servers that should hold any group of the system. */
+    public static ImmutableSet<ServerId> allOwners(SystemSpec spec, View view) {
+        return ImmutableSet.copyOf(Iterables.concat(of(spec, view).values()));
+    }
+
     /** Owners of the group with that index. */
     ImmutableList<ServerId> owners(int index) {
         ImmutableSortedSet<Integer> listed = overrides.groups().get(index);
         if (listed != null) {
-            ImmutableList<ServerId> owners = servers(listed);
+            ImmutableList<ServerId> owners = servers(spec, listed);
             return spec.kind() == SystemSpec.Kind.REPLICATE || owners.isEmpty() ? owners : owners.subList(0, 1);
         }
         DataGroup group = spec.groups().get(index);
@@ -93,7 +98,7 @@ public final class Placement {
      * Returns the servers with these indexes. An index beyond the document is ignored, because no message may stop the
      * process.
      */
-    private ImmutableList<ServerId> servers(Set<Integer> indexes) {
+    static ImmutableList<ServerId> servers(SystemSpec spec, Set<Integer> indexes) {
         return indexes.stream()
                 .filter(it -> it < spec.servers().size())
                 .map(spec.servers()::get)
@@ -126,7 +131,7 @@ public final class Placement {
         return IntStream.range(0, wanted.size()).filter(at -> !owners(at).equals(wanted.get(at)));
     }
 
-    private static ImmutableSortedSet<Integer> indexes(SystemSpec spec, Stream<ServerId> servers) {
+    static ImmutableSortedSet<Integer> indexes(SystemSpec spec, Stream<ServerId> servers) {
         return ImmutableSortedSet.copyOf(servers.map(spec.servers()::indexOf).iterator());
     }
 

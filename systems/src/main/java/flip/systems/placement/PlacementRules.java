@@ -4,9 +4,11 @@ import com.google.common.base.Suppliers;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.Iterables;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.HealthCondition.Flag;
 import flip.membership.protocol.Owners;
+import flip.membership.protocol.PrimaryHistory;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
@@ -46,6 +48,9 @@ import java.util.function.Supplier;
  *       decided by the present grade, then by readiness, and then by preference.
  * </ol>
  *
+ * <p>In a system with a role check, only a primary can hold a group, and {@link StalePrimaries} rules out some of
+ * those.
+ *
  * <p>The rules are stable: applying them again to their own result, with the same facts, moves nothing.
  */
 public final class PlacementRules {
@@ -58,6 +63,9 @@ public final class PlacementRules {
     /** Failbacks that this view orders. */
     private final Revision.Failbacks failbacks;
 
+    /** Present if the system has a single primary. */
+    private final Optional<StalePrimaries> primaries;
+
     private final Candidates candidates;
 
     private PlacementRules(SystemSpec spec, ClusterSpec former, View before, ClusterSpec document, View view) {
@@ -69,7 +77,11 @@ public final class PlacementRules {
                 .configVersion()
                 .equals(document.configuration().configVersion());
         failbacks = isRevised ? revision.failbacksSince(former.revision(), spec.name()) : Revision.Failbacks.NONE;
-        candidates = new Candidates(spec, view, this::withoutEndedWaits);
+        primaries = spec.hasSinglePrimary()
+                ? Optional.of(new StalePrimaries(spec, former, before, document, view))
+                : Optional.empty();
+        candidates = new Candidates(
+                spec, view, primaries.map(StalePrimaries::stale).orElse(Set.of()), this::withoutEndedWaits);
     }
 
     /**
@@ -95,14 +107,21 @@ public final class PlacementRules {
     public static Owners place(ClusterSpec former, View before, ClusterSpec document, View view) {
         Supplier<PreviousPlacement> previous = Suppliers.memoize(() -> new PreviousPlacement(former, before));
         ImmutableSortedMap.Builder<String, Owners.Overrides> systems = ImmutableSortedMap.naturalOrder();
+        ImmutableSortedMap.Builder<String, PrimaryHistory.Entry> histories = ImmutableSortedMap.naturalOrder();
         for (SystemSpec spec : document.systems().values()) {
-            Owners.Overrides overrides = Placement.encode(
-                    spec, view, new PlacementRules(spec, former, before, document, view).placeAll(previous));
+            PlacementRules rules = new PlacementRules(spec, former, before, document, view);
+            List<ImmutableList<ServerId>> owners = rules.placeAll(previous);
+            rules.primaries
+                    .map(it -> it.history(ImmutableSet.copyOf(Iterables.concat(owners))))
+                    .filter(it -> !it.equals(PrimaryHistory.Entry.NONE))
+                    .ifPresent(it -> histories.put(spec.name(), it));
+            Owners.Overrides overrides = Placement.encode(spec, view, owners);
             if (!overrides.equals(Owners.Overrides.NONE)) {
                 systems.put(spec.name(), overrides);
             }
         }
-        return new Owners(systems.buildOrThrow(), Optional.empty());
+        return new Owners(
+                systems.buildOrThrow(), Optional.empty(), PrimaryHistory.of(view.epoch(), histories.buildOrThrow()));
     }
 
     private List<ImmutableList<ServerId>> placeAll(Supplier<PreviousPlacement> previous) {

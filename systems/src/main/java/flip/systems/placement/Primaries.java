@@ -1,10 +1,13 @@
 package flip.systems.placement;
 
+import com.google.common.collect.ImmutableSet;
+import flip.membership.protocol.PrimaryHistory;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServiceRole;
 import flip.membership.protocol.View;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.SystemSpec;
+import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -30,6 +33,20 @@ public final class Primaries {
         return spec.hasRoleCheck() && view.health(server, spec.name()).role() != ServiceRole.PRIMARY;
     }
 
+    /** Servers that get nothing even if they pass the role check, by the rules of {@link StalePrimaries}. */
+    public static ImmutableSet<ServerId> stale(SystemSpec spec, View view) {
+        return ImmutableSet.copyOf(Placement.servers(spec, history(spec, view).stale()));
+    }
+
+    /** Servers that last had the data of a system without an owner. */
+    static ImmutableSet<ServerId> lastOwners(SystemSpec spec, View view) {
+        return ImmutableSet.copyOf(Placement.servers(spec, history(spec, view).lastOwners()));
+    }
+
+    private static PrimaryHistory.Entry history(SystemSpec spec, View view) {
+        return PrimaryHistory.in(view).getOrDefault(spec.name(), PrimaryHistory.Entry.NONE);
+    }
+
     /** Returns whether the plan must give the server nothing, because it is no primary. */
     static boolean rulesOut(SystemSpec spec, View view, ServerId server) {
         return lacksRole(spec, view, server)
@@ -40,7 +57,7 @@ public final class Primaries {
     /** Says why a group of a system with a role check is on no server. */
     public static String whyUnowned(SystemSpec spec, View view, DataGroup group) {
         return of(spec, view).stream()
-                .findFirst()
+                .min(Comparator.comparing(stale(spec, view)::contains))
                 .map(it -> "the primary "
                         + it
                         + " is "

@@ -15,6 +15,7 @@ import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.Candidates;
 import flip.systems.placement.PlacedGroup;
 import flip.systems.placement.Plan;
+import flip.systems.placement.Primaries;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -62,6 +63,7 @@ public final class PendingGroups {
                                 !view.health(server, placed.spec().name()).isOutOfService())
                         .filter(server ->
                                 view.health(server, placed.spec().name()).role() != ServiceRole.STANDBY)
+                        .filter(server -> !Primaries.stale(placed.spec(), view).contains(server))
                         .anyMatch(server -> !view.isExcluded(
                                 server, placed.spec().name(), placed.group().name()));
     }

@@ -79,6 +79,9 @@ public final class Remedies {
                         + " fail, because the next owner has only the new ones.";
             case UNFIT ->
                 "Repair the reported fault on that server. flip keeps checking, and notices the recovery by itself.";
+            case STALE_PRIMARY ->
+                "Rebuild it as a replica of the real primary. If you are sure that it has the data that you want to"
+                        + " keep, give it the address with `flip move ADDRESS SERVER` instead.";
             case MULTIPLE_PRIMARIES ->
                 "Demote all but one of them to replicas. If only one really is a primary, correct the role check,"
                         + " because the others pass it too.";

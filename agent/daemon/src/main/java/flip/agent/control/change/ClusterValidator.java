@@ -2,8 +2,6 @@ package flip.agent.control.change;
 
 import com.google.common.collect.EvictingQueue;
 import com.google.common.collect.ImmutableList;
-import com.google.common.collect.ImmutableSet;
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import flip.agent.api.AgentUnavailableException;
@@ -251,10 +249,7 @@ public final class ClusterValidator {
 
     private static Set<ServerId> owners(String system, Agreed agreed) {
         SystemSpec spec = agreed.clusterSpec().systems().get(system);
-        return spec == null
-                ? Set.of()
-                : ImmutableSet.copyOf(
-                        Iterables.concat(Placement.of(spec, agreed.view()).values()));
+        return spec == null ? Set.of() : Placement.allOwners(spec, agreed.view());
     }
 
     private void send(Set<ServerId> servers, ClusterSpec next, BlockingQueue<Answer> answers) {

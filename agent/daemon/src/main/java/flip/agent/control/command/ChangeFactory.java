@@ -474,6 +474,7 @@ final class ChangeFactory {
                                         .worst()
                                         .isOk()
                                 || Primaries.lacksRole(what.spec(), view, it)
+                                || Primaries.stale(what.spec(), view).contains(it)
                                 || view.isExcluded(it, system, what.group())
                                 || (group.movedTo().isEmpty()
                                         && (!view.isAvailable(it)

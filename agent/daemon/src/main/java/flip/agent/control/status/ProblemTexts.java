@@ -14,6 +14,7 @@ import flip.agent.os.ShellQuoting;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.ServiceRole;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Order;
@@ -30,6 +31,7 @@ import flip.systems.placement.Primaries;
 import flip.systems.reconciler.HoldingState;
 import flip.systems.status.NodeStatus;
 import flip.systems.status.NodeStatus.DatumStatus;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -168,6 +170,7 @@ final class ProblemTexts {
             case EXCLUDED -> excluded(finding);
             case ADDRESS_CONFLICT ->
                 ofDatum(finding, "is also claimed by " + status.rivals().get(name(finding)));
+            case STALE_PRIMARY -> stale(finding);
             case MULTIPLE_PRIMARIES ->
                 Problem.of(
                         finding.code(),
@@ -264,6 +267,21 @@ final class ProblemTexts {
 
     // Addresses and jobs.
 
+    private static Problem stale(Finding finding) {
+        if (finding.health().role() == ServiceRole.PRIMARY) {
+            return ofServer(
+                    finding,
+                    "is a stale primary of system %s, so it gets nothing: it may lack the writes of another primary"
+                            .formatted(finding.system()));
+        }
+        return ofServer(
+                        finding,
+                        "was a primary of system %s, and gets nothing until its checks show that it is a live replica"
+                                .formatted(finding.system()))
+                .withRemedy("This ends by itself when its role check has failed twice, without a timeout, while all"
+                        + " its other checks pass.");
+    }
+
     private Problem unowned(Finding finding) {
         if (finding.cause() != Cause.NO_LEADER) {
             return Problem.of(finding.code(), "no server can hold " + describe(name(finding)));
@@ -276,10 +294,15 @@ final class ProblemTexts {
         DataGroup group =
                 spec.groupOf(finding.datum()).orElseGet(() -> spec.groups().get(0));
         if (spec.hasRoleCheck()) {
+            List<ServerId> primaries = Primaries.of(spec, status.view());
+            boolean areAllStale =
+                    !primaries.isEmpty() && Primaries.stale(spec, status.view()).containsAll(primaries);
             return ofDatum(finding, "has no owner: " + Primaries.whyUnowned(spec, status.view(), group))
-                    .withRemedy(
-                            "Only a primary gets the address, so bring the primary back or promote a replica. `flip why "
-                                    + finding.datum() + "` shows the result of each check.");
+                    .withRemedy((areAllStale
+                                    ? "A stale primary does not get the address, so bring back the primary that had it last."
+                                    : "Only a primary gets the address, so bring the primary back or promote a replica.")
+                            + " `flip why "
+                            + finding.datum() + "` shows the result of each check.");
         }
         Optional<String> obstacle = Explanation.whyNoLeader(spec, status.view(), agent.elections());
         if (obstacle.isPresent()) {

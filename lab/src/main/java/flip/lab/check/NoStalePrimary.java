@@ -1,0 +1,121 @@
+package flip.lab.check;
+
+import flip.membership.protocol.HealthCondition;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.ServiceRole;
+import flip.membership.protocol.View;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.Order;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.placement.Placement;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * I26: a stale primary gets nothing. The checker follows the reports and the owners through the chosen views, and never
+ * reads what flip itself has noted in them. I13 and I21 ask it which servers are stale, so they fail if flip keeps a
+ * group from any other primary.
+ */
+public final class NoStalePrimary implements Invariant {
+    /** What is known of one system in one cluster. */
+    private static final class Past {
+        private Set<ServerId> lastOwners = Set.of();
+        private final Set<ServerId> stale = new TreeSet<>();
+
+        /** Servers that were stale when the latest view was placed. Its owners may have made further ones so. */
+        private Set<ServerId> ruledOut = Set.of();
+    }
+
+    private final GroundTruth truth;
+
+    /** By the id of the cluster, and the name of the system. */
+    private final Map<Long, Map<String, Past>> clusters = new TreeMap<>();
+
+    NoStalePrimary(GroundTruth truth) {
+        this.truth = truth;
+    }
+
+    @Override
+    public void chosen(ChosenView choice) {
+        View view = choice.view();
+        if (!choice.anew() || choice.before().isEmpty() || view.owners().isDue()) {
+            return;
+        }
+        if (view.generation() != choice.before().get().generation()
+                && view.configVersion().equals(choice.before().get().configVersion())) {
+            return; // R12: only the voters change.
+        }
+        ClusterSpec document = truth.document(view.configVersion());
+        Map<String, Past> systems = clusters.computeIfAbsent(view.clusterId(), it -> new TreeMap<>());
+        systems.keySet().retainAll(document.systems().keySet());
+        for (SystemSpec spec : document.systems().values()) {
+            Past past = systems.computeIfAbsent(spec.name(), it -> new Past());
+            Set<ServerId> owners = Placement.allOwners(spec, view);
+            if (spec.hasSinglePrimary()) {
+                follow(past, spec, choice.before().get(), view, owners);
+                past.lastOwners = new TreeSet<>(owners.isEmpty() ? past.lastOwners : owners);
+                past.lastOwners.retainAll(spec.servers());
+            } else {
+                past.stale.clear();
+                past.ruledOut = Set.of();
+                past.lastOwners = owners;
+            }
+        }
+    }
+
+    private void follow(Past past, SystemSpec spec, View before, View view, Set<ServerId> owners) {
+        past.stale.retainAll(spec.servers());
+        boolean isOwnerPrimary = past.lastOwners.stream().anyMatch(it -> isPrimary(view.health(it, spec.name())));
+        Set<ServerId> passedOver = new TreeSet<>();
+        for (ServerId server : spec.servers()) {
+            HealthCondition was = before.health(server, spec.name());
+            HealthCondition is = view.health(server, spec.name());
+            if (is.isLiveReplica() || !moves(before, spec, server).containsAll(moves(view, spec, server))) {
+                past.stale.remove(server);
+            } else if (past.lastOwners.contains(server)) {
+                passedOver.add(server);
+            } else if (isPrimary(is) && !isPrimary(was) && !was.isLiveReplica()) {
+                (isOwnerPrimary ? past.stale : passedOver).add(server);
+            }
+            if (past.stale.contains(server) && owners.contains(server)) {
+                throw new Violation(
+                        "I26", "the stale primary %s gets system %s: %s".formatted(server, spec.name(), view));
+            }
+        }
+        past.ruledOut = Set.copyOf(past.stale);
+        if (!owners.isEmpty()) {
+            passedOver.removeAll(owners);
+            past.stale.addAll(passedOver);
+        }
+    }
+
+    private List<Order.Metadata> moves(View view, SystemSpec spec, ServerId to) {
+        return truth.document(view.configVersion()).revision().orders().stream()
+                .filter(it -> it.kind() == Order.Kind.MOVE
+                        && it.system().equals(spec.name())
+                        && it.server().equals(to.value()))
+                .map(Order::note)
+                .toList();
+    }
+
+    private static boolean isPrimary(HealthCondition health) {
+        return health.role() == ServiceRole.PRIMARY;
+    }
+
+    /** Servers to which the latest view of that view's cluster had to give nothing. */
+    Set<ServerId> ruledOut(View view, String system) {
+        return past(view, system).ruledOut;
+    }
+
+    /** Returns whether the server is stale now, in the cluster of that view. */
+    public boolean isStale(View view, String system, ServerId server) {
+        return past(view, system).stale.contains(server);
+    }
+
+    private Past past(View view, String system) {
+        return clusters.getOrDefault(view.clusterId(), Map.of()).getOrDefault(system, new Past());
+    }
+}

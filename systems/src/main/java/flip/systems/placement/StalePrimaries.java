@@ -1,0 +1,114 @@
+package flip.systems.placement;
+
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Sets;
+import flip.membership.protocol.HealthCondition;
+import flip.membership.protocol.PrimaryHistory;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.ServiceRole;
+import flip.membership.protocol.View;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.Order;
+import flip.systems.catalog.SystemSpec;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Works out, for one system and one new view, which servers must get nothing even if they pass the role check (I26).
+ *
+ * <p>Suppose that db1 crashes, db2 is promoted, and db1 then boots with its old data, still as a primary. Both pass the
+ * role check, and if db1 got the address when db2 is away for a moment, clients would lose all writes since the crash.
+ * A server therefore becomes <em>stale</em> in two cases:
+ *
+ * <ul>
+ *   <li>It turns up as a primary beside the owner, without just having been a live replica. A replica that is promoted
+ *       before the old primary is demoted is thus not stale, and the address follows that switchover.
+ *   <li>It was the owner, and another server has taken its place. This covers a db1 that boots while db2 is away, as
+ *       after a power failure, when there is no owner beside which it could turn up.
+ * </ul>
+ *
+ * <p>A server stays stale until it is a live replica, or a new {@code flip move} names it. An owner is never stale, and
+ * nobody becomes stale merely because the system has no owner. So the address returns to a primary that has restarted,
+ * and in a new cluster it goes to the first primary that appears.
+ */
+final class StalePrimaries {
+    private final SystemSpec spec;
+
+    /** Owners in the previous view or, if it has none, the last ones before it. */
+    private final Set<ServerId> lastOwners;
+
+    /** Servers that have turned up as primaries in this view, without just having been live replicas. */
+    private final Set<ServerId> arrivals;
+
+    /** Servers that cannot be stale in this view: live replicas, and those that a new move names. */
+    private final Set<ServerId> cleared;
+
+    private final Set<ServerId> stale;
+
+    /**
+     * Compares a view with the one before. The system must have a {@link SystemSpec#hasSinglePrimary single primary}.
+     */
+    StalePrimaries(SystemSpec spec, ClusterSpec former, View before, ClusterSpec document, View view) {
+        this.spec = spec;
+        SystemSpec was = former.systems().get(spec.name());
+        Set<ServerId> owners = was == null ? Set.of() : Placement.allOwners(was, before);
+        Set<ServerId> wereStale = was == null ? Set.of() : Primaries.stale(was, before);
+        lastOwners = was != null && owners.isEmpty() ? Primaries.lastOwners(was, before) : owners;
+        arrivals = serversThat(it -> isPrimary(health(view, it))
+                && !isPrimary(health(before, it))
+                && !health(before, it).isLiveReplica()
+                && !lastOwners.contains(it));
+        cleared = serversThat(it -> health(view, it).isLiveReplica() || isNewlyNamed(it, former, document));
+        boolean isOwnerPrimary = lastOwners.stream().anyMatch(it -> isPrimary(health(view, it)));
+        stale = serversThat(
+                it -> !cleared.contains(it) && (wereStale.contains(it) || (isOwnerPrimary && arrivals.contains(it))));
+    }
+
+    /** Servers to which this view must give nothing. */
+    Set<ServerId> stale() {
+        return stale;
+    }
+
+    /** Returns what the view has to remember, once it has these owners. */
+    PrimaryHistory.Entry history(Set<ServerId> owners) {
+        if (owners.isEmpty()) {
+            return entry(stale, serversThat(lastOwners::contains));
+        }
+        Set<ServerId> passedOver = Sets.union(lastOwners, arrivals);
+        return entry(
+                serversThat(it -> !owners.contains(it)
+                        && !cleared.contains(it)
+                        && (stale.contains(it) || passedOver.contains(it))),
+                Set.of());
+    }
+
+    /** A move that was ordered before the server became stale says nothing about its present data. */
+    private boolean isNewlyNamed(ServerId server, ClusterSpec former, ClusterSpec document) {
+        Predicate<Order> namesIt = it -> it.kind() == Order.Kind.MOVE
+                && it.system().equals(spec.name())
+                && it.server().equals(server.value());
+        // The notes are compared, because a new configuration may rename the group in an old order.
+        return document.revision().orders().stream()
+                .filter(namesIt)
+                .anyMatch(move -> former.revision().orders().stream()
+                        .filter(namesIt)
+                        .noneMatch(it -> it.note().equals(move.note())));
+    }
+
+    private PrimaryHistory.Entry entry(Set<ServerId> staleServers, Set<ServerId> formerOwners) {
+        return new PrimaryHistory.Entry(
+                Placement.indexes(spec, staleServers.stream()), Placement.indexes(spec, formerOwners.stream()));
+    }
+
+    private Set<ServerId> serversThat(Predicate<ServerId> test) {
+        return spec.servers().stream().filter(test).collect(ImmutableSet.toImmutableSet());
+    }
+
+    private HealthCondition health(View view, ServerId server) {
+        return view.health(server, spec.name());
+    }
+
+    private static boolean isPrimary(HealthCondition health) {
+        return health.role() == ServiceRole.PRIMARY;
+    }
+}

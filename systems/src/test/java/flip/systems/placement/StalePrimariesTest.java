@@ -1,0 +1,133 @@
+package flip.systems.placement;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.ImmutableSortedSet;
+import flip.membership.protocol.Fitness;
+import flip.membership.protocol.HealthCondition;
+import flip.membership.protocol.ServerConditions;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.ServiceRole;
+import flip.membership.protocol.View;
+import flip.systems.Given;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.FailbackPolicy;
+import flip.systems.catalog.HealthCheck;
+import flip.systems.catalog.Program;
+import flip.systems.catalog.Supervision;
+import flip.systems.catalog.SystemSpec;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Views in a row, each with one letter for a, b and c: P is a primary, R a live replica, and a dot is a server that is
+ * down.
+ */
+class StalePrimariesTest {
+    private static final List<String> NAMES = List.of("a", "b", "c");
+
+    private ClusterSpec document = document(0, NAMES);
+    private View view = Given.view(1, document);
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            .P.                 | b | ''  | the first primary of a new cluster
+            PP.                 | a | b   | a new cluster with two primaries
+            PR. .R. .P. PP.     | b | a   | the former primary returns
+            PR. .P. ... P..     | ''| a   | it returns while its successor is away
+            PR. .P. RP. R.. P.. | a | b   | it is rebuilt, and promoted after the next crash
+            PR. PP. RP.         | b | ''  | a switchover with two primaries
+            PR. PP. .P. PP. P.. | ''| a   | the old primary was stopped in that switchover, and starts again
+            P.. ... P..         | a | ''  | the owner restarts
+            .P. ... PP.         | b | a   | the owner returns together with a preferred server
+            PR. ... .P.         | b | a   | a replica was promoted while all were down
+            PRR PR. PRP .RP     | ''| c   | a replica returns as a primary beside the owner
+            """)
+    void theAddressGoesOnlyToAPrimaryThatIsNotStale(String views, String owner, String stale, String story) {
+        Stream.of(views.split(" ")).forEach(it -> place(document, it));
+
+        assertThat(Placement.allOwners(spec(), view)).as(story).containsExactlyElementsOf(ids(owner));
+        assertThat(Primaries.stale(spec(), view)).as(story).containsExactlyElementsOf(ids(stale));
+    }
+
+    /** That version neither notes that a was a live replica, nor removes the mark. */
+    @Test
+    void aMarkThatVersionOneHasCopiedNoLongerCounts() {
+        Stream.of("PR.", ".P.").forEach(it -> place(document, it));
+        assertThat(Primaries.stale(spec(), view)).containsExactly(Given.id("a"));
+
+        view = facts(document, "RP.").with(view.owners());
+        view = facts(document, "PP.").with(view.owners());
+        place(document, "PR.");
+
+        assertThat(Placement.allOwners(spec(), view)).containsExactly(Given.id("a"));
+    }
+
+    @Test
+    void theMarkStaysWithItsServerWhenAnotherOneLeavesTheSystem() {
+        Stream.of("RPR", "R.P", "RPP").forEach(it -> place(document, it));
+
+        place(document(1, List.of("b", "c")), "RPP");
+
+        assertThat(Primaries.stale(spec(), view)).containsExactly(Given.id("b"));
+    }
+
+    private void place(ClusterSpec next, String letters) {
+        View facts = facts(next, letters);
+        view = facts.with(PlacementRules.place(document, view, next, facts));
+        document = next;
+    }
+
+    private View facts(ClusterSpec under, String letters) {
+        Map<ServerId, ServerConditions> conditions = new TreeMap<>();
+        for (int at = 0; at < NAMES.size(); at++) {
+            if (letters.charAt(at) != '.') {
+                ServiceRole role = letters.charAt(at) == 'P' ? ServiceRole.PRIMARY : ServiceRole.STANDBY;
+                conditions.put(
+                        Given.id(NAMES.get(at)),
+                        new ServerConditions(
+                                ImmutableSortedMap.of("ip", HealthCondition.FIT.withRole(role)),
+                                ImmutableSortedSet.of(),
+                                ImmutableSortedSet.of()));
+            }
+        }
+        String[] up = conditions.keySet().stream().map(ServerId::value).toArray(String[]::new);
+        return Given.view(view.epoch() + 1, under, up).with(ImmutableSortedSet.of(), conditions);
+    }
+
+    private SystemSpec spec() {
+        return Objects.requireNonNull(document.systems().get("ip"));
+    }
+
+    private static List<ServerId> ids(String name) {
+        return name.isEmpty() ? List.of() : List.of(Given.id(name));
+    }
+
+    private static ClusterSpec document(int version, List<String> carriers) {
+        Duration second = Duration.ofSeconds(1);
+        HealthCheck role = new HealthCheck(
+                        HealthCheck.Kind.PROCESS,
+                        ImmutableList.of("primary"),
+                        true,
+                        second,
+                        second,
+                        1,
+                        1,
+                        Fitness.UNFIT)
+                .with(true, 0);
+        return Given.clusterSpec(
+                version,
+                NAMES.stream().map(Given::server).toList(),
+                Given.spec(carriers, "x")
+                        .with(Supervision.of(ImmutableList.of(role), false, FailbackPolicy.IMMEDIATE, Program.NONE)));
+    }
+}
