@@ -203,6 +203,26 @@ class GuidesTest {
         exchanged.follow("Promote the replica");
         router.awaitSuccess(client + "'UPDATE orders SET id = 43'");
         second.awaitSuccess(sql("TABLE orders") + " | grep 43");
+        awaitHealthy();
+
+        String database = "postgresql@" + version + "-main";
+        first.run(
+                "systemctl stop flip; pg_ctlcluster --skip-systemctl-redirect %s main stop -m immediate; systemctl stop %s"
+                        .formatted(version, database));
+        second.run("pg_ctlcluster " + version + " main promote");
+        router.awaitSuccess(client + "'UPDATE orders SET id = 44'");
+        first.run("systemctl start flip " + database);
+        second.awaitSuccess("flip status | grep 'db1 is a stale primary'");
+        for (String unit : List.of("flip", database)) {
+            second.run("systemctl stop " + unit);
+            first.awaitSuccess("flip status | grep 'no owner: the primary db1 is stale'");
+            awaitNoOwner(SHARED_ADDRESS);
+            second.run("systemctl start " + unit);
+            router.awaitSuccess(client + "'TABLE orders' | grep 44");
+        }
+        guide.follow("If the primary crashes");
+        awaitHealthy();
+        first.awaitSuccess(sql("TABLE orders") + " | grep 44");
 
         guide.follow("Undo it");
         awaitNoOwner(SHARED_ADDRESS);
