@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
@@ -61,10 +62,21 @@ public record Release(Path folder) {
         writeIfWanted(list, facts);
         List<String> lost = new ArrayList<>(lines(list));
         assertThat(lost).as("%s", path(list)).isNotEmpty();
+        having("replaced.txt").forEach(later -> later.replaceIn(lost));
         lost.removeAll(new TreeSet<>(facts));
         assertThat(lost)
                 .withFailMessage("These lines of %s are not true any more:%n%s", path(list), String.join("\n", lost))
                 .isEmpty();
+    }
+
+    /** Puts the new facts in place of those that this release has changed on purpose. */
+    private void replaceIn(List<String> facts) {
+        for (String line : lines("replaced.txt")) {
+            if (!line.startsWith("#")) {
+                List<String> oldAndNew = Splitter.on(" => ").splitToList(line);
+                Collections.replaceAll(facts, oldAndNew.get(0), oldAndNew.get(1));
+            }
+        }
     }
 
     public Path path(String file) {
