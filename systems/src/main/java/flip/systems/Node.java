@@ -29,6 +29,7 @@ import flip.systems.election.TtlBounds;
 import flip.systems.event.Event;
 import flip.systems.event.Run;
 import flip.systems.health.LinkProbe;
+import flip.systems.placement.PlacedGroup;
 import flip.systems.placement.PlacementRules;
 import flip.systems.placement.Plan;
 import flip.systems.reconciler.Action;
@@ -584,6 +585,12 @@ public final class Node {
      */
     public List<Fence> dueFences() {
         return reconciler.fences().due();
+    }
+
+    /** Returns whether the group waits for its system's own guard, and not for a fence that could end that wait. */
+    public boolean isGuarded(PlacedGroup placed) {
+        return reconciler.guards().awaited(placed).isPresent()
+                && reconciler.fences().allow(placed.spec());
     }
 
     /** Returns whether a datum is held here with other settings than those in force. */

@@ -211,7 +211,8 @@ public final class Given {
                 spec.failureTimeout(),
                 spec.handoverTimeout(),
                 spec.parallel(),
-                spec.supervision());
+                spec.supervision(),
+                spec.guard());
     }
 
     /** System of all these cluster specs. */

@@ -66,10 +66,8 @@ class DataDirCompatibilityTest {
         try {
             await().atMost(TIMEOUT)
                     .ignoreExceptionsInstanceOf(IOException.class)
-                    .until(() -> get("/v1/status").contains("release_slow")
-                            && get("/v1/tokens").contains("admin"));
+                    .until(() -> get("/v1/tokens").contains("admin"));
 
-            // The warning may be one snapshot ahead of the view.
             await().atMost(TIMEOUT).untilAsserted(() -> release.assertKept("data_dir.list", knowledge()));
             JsonFacts.assertIncludes(get("/v1/tokens"), release.text("api/tokens.json"));
             assertJournal(release, "events");
@@ -160,6 +158,9 @@ class DataDirCompatibilityTest {
                         + it.fields().get("datum")
                         + ": "
                         + it.fields().get("duration_ms")));
+        if (status.warnings().stream().noneMatch(it -> it.fields().containsKey("duration_ms"))) {
+            facts.add("no release is slow");
+        }
         ApiJson.read(get("/v1/keys"), KeyReport.class)
                 .keys()
                 .forEach(it -> facts.add("key " + it.id() + " is used by " + it.usedBy()));

@@ -38,6 +38,9 @@ public interface GroundTruth {
     /** Shortest guard of all configurations that were ever offered. */
     Duration guard();
 
+    /** The own guard of a system; zero if it has none. */
+    Duration ownGuard(String system);
+
     /** Shortest sum of {@code ping_timeout} and {@code guard} of these configurations. */
     Duration shortestGrant();
 

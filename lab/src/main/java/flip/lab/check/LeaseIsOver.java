@@ -130,7 +130,11 @@ final class LeaseIsOver implements Invariant {
             boolean stops = truth.system(hold.datum().system())
                     .filter(it -> it.policy() == SystemSpec.NoQuorumPolicy.STOP)
                     .isPresent();
+            // The scripts of a system with its own guard may outlast the vote. OneOwner judges them (I25).
+            boolean hasMoreTime =
+                    !hold.isDriven() && !truth.ownGuard(hold.datum().system()).isZero();
             if (stops
+                    && !hasMoreTime
                     && hold.incarnation().identity() == over.identity()
                     && !hold.incarnation().isAfter(over.incarnation())
                     && !OneOwner.isExcused(truth, hold)) {

@@ -1,5 +1,6 @@
 package flip.lab.check;
 
+import com.google.common.collect.Comparators;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
@@ -76,6 +77,10 @@ final class OneOwner implements Invariant {
                 .filter(status -> status.incarnation().isAfter(hold.incarnation()))
                 .ifPresent(later -> hold.outlive());
         return (hold.isOutlived() && hold.hasFailed())
-                || hold.isExcused(truth.elapsed(), truth.leaseEnd(hold.server()), truth.guard());
+                || hold.isExcused(
+                        truth.elapsed(),
+                        truth.leaseEnd(hold.server()),
+                        Comparators.max(
+                                truth.guard(), truth.ownGuard(hold.datum().system())));
     }
 }

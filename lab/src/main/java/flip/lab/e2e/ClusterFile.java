@@ -163,7 +163,8 @@ public final class ClusterFile {
         if (policy != null) {
             return policy.getAsString();
         }
-        return system(SYSTEM).has("driver") ? "stop" : "freeze";
+        JsonElement alive = system(SYSTEM).get("alive");
+        return alive != null && alive.getAsString().contains("ip_up") ? "freeze" : "stop";
     }
 
     /** Makes the configuration so long that it travels over TCP. */

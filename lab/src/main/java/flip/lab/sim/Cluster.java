@@ -1,5 +1,6 @@
 package flip.lab.sim;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedMap;
 import flip.lab.check.Checks;
@@ -383,6 +384,16 @@ final class Cluster implements GroundTruth, SimEnvironment {
     @Override
     public Duration guard() {
         return guard;
+    }
+
+    @Override
+    public Duration ownGuard(String system) {
+        return system(system).map(SystemSpec::ownGuard).orElse(Duration.ZERO);
+    }
+
+    /** The longest guard that any system has of its own. */
+    Duration longestOwnGuard() {
+        return systems.values().stream().map(SystemSpec::ownGuard).reduce(Duration.ZERO, Comparators::max);
     }
 
     @Override

@@ -160,7 +160,10 @@ final class DegradedPhase {
     /** The time for detection and scripts, and for the rounds. Each write may wait for one before it. */
     private Duration bound() {
         Duration step = longestWrite.multipliedBy(2).plus(roundTrip);
-        return cluster.longestBinding().multipliedBy(3).plus(step.multipliedBy(ROUNDS * STEPS));
+        return cluster.longestBinding()
+                .multipliedBy(3)
+                .plus(cluster.longestOwnGuard())
+                .plus(step.multipliedBy(ROUNDS * STEPS));
     }
 
     private void log(String words) {

@@ -93,7 +93,12 @@ public enum Fault {
      * The heartbeats of a pair with a store have a network of their own, and a port or the router of the clients'
      * network fails. Some seeds of such pairs are a {@link DeadPortTrial}.
      */
-    DEAD_PORT;
+    DEAD_PORT,
+    /**
+     * Most systems with scripts have a guard of their own, and their {@code down} often needs it. Like {@link #LINGER},
+     * a run has this only on request.
+     */
+    GUARD;
 
     /** Whether the fault is an event, and not a condition of the whole run. */
     public boolean isEvent() {
@@ -108,6 +113,7 @@ public enum Fault {
                     LATE_TIMERS,
                     FENCE,
                     LINGER,
+                    GUARD,
                     SLOW_DRIVER -> false;
             default -> true;
         };

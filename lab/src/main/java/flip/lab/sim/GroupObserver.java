@@ -100,7 +100,8 @@ final class GroupObserver {
             for (DataGroup group : spec.groups()) {
                 observations.put(
                         spec.name() + "/" + group.name(),
-                        new Group(spec, group, grades, stuck).observe(disturbedUntil, bound.plus(scripts)));
+                        new Group(spec, group, grades, stuck)
+                                .observe(disturbedUntil, bound.plus(scripts).plus(spec.ownGuard())));
             }
         }
         return observations;

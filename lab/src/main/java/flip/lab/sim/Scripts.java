@@ -6,6 +6,7 @@ import flip.lab.check.ReleaseBlocker;
 import flip.lab.check.Violation;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.Step;
 import flip.systems.catalog.Verb;
 import flip.systems.event.Event;
 import flip.systems.event.Run;
@@ -18,6 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
@@ -65,6 +67,7 @@ final class Scripts {
 
     private final Clock clock;
     private final Holds holds;
+    private final Function<String, Duration> ownGuards;
     private final Consumer<Event> ended;
     private final Consumer<DatumName> raised;
     private final TreeMap<Long, Work> works = new TreeMap<>();
@@ -97,6 +100,7 @@ final class Scripts {
             Clock clock,
             Holds holds,
             ScriptBehavior scriptBehavior,
+            Function<String, Duration> ownGuards,
             Consumer<Event> ended,
             Consumer<DatumName> raised) {
         this.server = server;
@@ -105,6 +109,7 @@ final class Scripts {
         this.clock = clock;
         this.holds = holds;
         this.scriptBehavior = scriptBehavior;
+        this.ownGuards = ownGuards;
         this.ended = ended;
         this.raised = raised;
     }
@@ -158,6 +163,12 @@ final class Scripts {
         long limit = run.limit().toNanos();
         long takes = Math.round(
                 (0.2 + 0.8 * random.nextDouble()) * (alive ? scriptBehavior.aliveNanos() : scriptBehavior.downNanos()));
+        // The down of a system with a guard of its own may use most of that, and has no excuse for it.
+        long guardedNanos =
+                run.step() == Step.SCRIPTS ? ownGuards.apply(run.system()).toNanos() * 3 / 4 : 0;
+        if (!alive && guardedNanos > 0) {
+            takes = Math.max(takes, random.nextLong(Math.min(guardedNanos, limit)));
+        }
         End end = random.nextDouble() < scriptBehavior.failures() ? End.FAILURE : End.SUCCESS;
         if (random.nextDouble() < scriptBehavior.slow()) {
             takes += Math.round(limit * 0.8 * random.nextDouble());
@@ -178,7 +189,7 @@ final class Scripts {
         if (!alive) {
             // A refused linger excuses nothing, because down must follow at once.
             boolean fails = end != End.SUCCESS && run.verb() == Verb.DOWN;
-            isLowered(step, at, fails || takes > scriptBehavior.latestDownNanos());
+            isLowered(step, at, fails || takes > Math.max(scriptBehavior.latestDownNanos(), guardedNanos));
         }
         Work work = new Work(run, simulation.nowNanos(), at, end);
         work.isSlow = takes > Math.max(scriptBehavior.aliveNanos(), scriptBehavior.downNanos());

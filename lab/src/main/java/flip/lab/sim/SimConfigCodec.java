@@ -18,6 +18,7 @@ import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.Datum;
 import flip.systems.catalog.Document;
 import flip.systems.catalog.FailbackPolicy;
+import flip.systems.catalog.Guard;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Revision;
 import flip.systems.catalog.Supervision;
@@ -108,6 +109,9 @@ final class SimConfigCodec implements ClusterSpecReader {
             if (!it.supervision().linger().isZero()) {
                 line(text, "linger", it.supervision().linger().toMillis());
             }
+            if (!it.guard().equals(Guard.NONE)) {
+                line(text, "guard", it.guard().time().toMillis());
+            }
             for (DataGroup group : it.groups()) {
                 line(
                         text,
@@ -182,6 +186,8 @@ final class SimConfigCodec implements ClusterSpecReader {
                 case "linger" ->
                     systems.computeIfPresent(
                             system, (name, it) -> it.with(it.supervision().withLinger(millis(words, 1))));
+                case "guard" ->
+                    systems.computeIfPresent(system, (name, it) -> it.with(new Guard(millis(words, 1), false)));
                 case "group" -> systems.computeIfPresent(system, (name, it) -> with(it, group(words)));
                 default -> throw new IllegalArgumentException("no such line: " + line);
             }

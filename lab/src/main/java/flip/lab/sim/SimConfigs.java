@@ -5,9 +5,11 @@ import flip.membership.protocol.Fitness;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.FailbackPolicy;
+import flip.systems.catalog.Guard;
 import flip.systems.catalog.HealthCheck;
 import flip.systems.catalog.Program;
 import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.Step;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import java.time.Duration;
@@ -63,7 +65,8 @@ final class SimConfigs {
                 it.failureTimeout(),
                 it.handoverTimeout(),
                 it.parallel(),
-                it.supervision());
+                it.supervision(),
+                it.guard());
     }
 
     /** Gives each system two health checks, and draws its failback and what happens when all fail. */
@@ -162,6 +165,16 @@ final class SimConfigs {
         }
         return new SimConfig(
                 it.version(), it.quorum(), it.timing(), it.servers(), systems.build(), it.witness(), it.maxTtl());
+    }
+
+    /** Gives most systems with scripts a guard of their own, of up to three spans. */
+    static SimConfig withGuards(SimConfig it, RandomGenerator random) {
+        ImmutableList<SystemSpec> systems = it.systems().stream()
+                .map(spec -> spec.has(Step.SCRIPTS) && random.nextInt(5) != 0
+                        ? spec.with(new Guard(it.timing().longestBinding().multipliedBy(1 + random.nextInt(3)), false))
+                        : spec)
+                .collect(ImmutableList.toImmutableList());
+        return new SimConfig(it.version(), it.quorum(), it.timing(), it.servers(), systems, it.witness(), it.maxTtl());
     }
 
     /** Lets the systems under {@code stop} follow the leader of a path. */

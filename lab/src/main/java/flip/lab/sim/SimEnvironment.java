@@ -42,6 +42,9 @@ interface SimEnvironment {
     /** Shortest guard of all configurations. In that time, a server can release what it holds. */
     Duration guard();
 
+    /** The own guard of a system; zero if it has none. */
+    Duration ownGuard(String system);
+
     /** The process has ended by itself. */
     void ended(SimHost host, NodeExit nodeExit);
 

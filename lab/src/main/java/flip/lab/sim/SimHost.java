@@ -110,7 +110,15 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         processor = new Processor(simulation);
         disk = new Disk(simulation, simulation.random("disk " + id), this);
         tick = new Tick(simulation, random, () -> processor.run(this::ticked));
-        scripts = new Scripts(id, simulation, clock, holds, scriptBehavior, this::scriptEnded, this::announce);
+        scripts = new Scripts(
+                id,
+                simulation,
+                clock,
+                holds,
+                scriptBehavior,
+                simEnvironment::ownGuard,
+                this::scriptEnded,
+                this::announce);
         drivers = new Drivers(id, simulation, simEnvironment, checks, holds, clock, scripts, this);
         connections = new SimConnections(this, simulation, checks, holds);
         scripts.setLingerListener(connections::lingers);

@@ -201,6 +201,10 @@ public record Swarm(
             faults.add(Fault.LINGER);
             stepped = SimConfigs.withLinger(stepped, random);
         }
+        if (required.contains(Fault.GUARD)) {
+            faults.add(Fault.GUARD);
+            stepped = SimConfigs.withGuards(stepped, random);
+        }
         return new Scenario(stepped.witnessedBy(witness), Sets.immutableEnumSet(faults), pace, spans, early, rounds);
     }
 

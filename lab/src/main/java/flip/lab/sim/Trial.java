@@ -252,6 +252,7 @@ final class Trial {
                 .plus(availability.groups().possibleHoldDown())
                 .plus(longestExpiry())
                 .plus(longestLinger())
+                .plus(cluster.longestOwnGuard().multipliedBy(2))
                 .plus(hasWitness() ? WITNESS_TIME : Duration.ZERO)
                 .plus(electionsCauseViews() ? ELECTION_TIME : Duration.ZERO)
                 .plus(longestProposal());
@@ -288,7 +289,9 @@ final class Trial {
         // When everything is in its place, a failed script may still lead to an exclusion. A change
         // that too few agreed to is proposed again after up to 2 (L + g). So the cluster has
         // converged only if it stays well for longer.
-        Duration enough = Comparators.max(cluster.longestBinding().multipliedBy(3), longestProposal());
+        // The end of a system's own guard is reported in a view, too.
+        Duration enough = Comparators.max(cluster.longestBinding().multipliedBy(3), longestProposal())
+                .plus(cluster.longestOwnGuard());
 
         while (waited.compareTo(bound) < 0 && well.compareTo(enough) < 0) {
             cluster.run(look);

@@ -114,6 +114,38 @@ class StepsClusterTest {
         awaitHeldBy("h2");
     }
 
+    /** The file says neither what to do without a quorum, nor how long {@code down} may take. */
+    @Test
+    void aWorkerOfACutOffOwnerHasStoppedBeforeTheNextOneStarts() throws IOException {
+        String worker = fixture.script("worker", """
+                #!/bin/sh
+                cd "$FLIP_CONFIG_folder" || exit
+                [ "$FLIP_REASON" = cut_off ] && sleep 3
+                echo "$FLIP_SERVER has run $FLIP_EVENT" >>journal
+                """, "rwx------");
+        file.json().getAsJsonObject("cluster").getAsJsonObject("system").remove("ip");
+        file.with("ip", """
+                {'data': ['billing'], 'alive': '%1$s', 'down': '%1$s', 'config': {'folder': '%2$s'}}
+                """.formatted(worker, folder));
+        fixture.agents().startAll();
+        awaitJournal("h1 has run alive");
+        fixture.awaitStatus("h2", it -> it.problems().isEmpty());
+        clearJournal();
+
+        fixture.segment().cut(List.of(fixture.host("h1")), List.of(fixture.host("h2"), fixture.host("h3")));
+
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(Command.attempt("", TIMEOUT, fixture.command("h3", "status"))
+                                .output())
+                        .containsIgnoringWhitespaces(
+                                "waits for the guard time, in case h1 is still releasing it", "\"guard\": \"2 s\""));
+        awaitJournal("h[23] has run alive");
+        assertThat(journal()).startsWith("h1 has run down");
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(fixture.ask("h2", "why"))
+                        .containsIgnoringWhitespaces("The \"guard\" of system ip is 10 s"));
+    }
+
     @Test
     @Tag("long")
     void aMoveWaitsForDownWhichLearnsItsReason() throws IOException {
@@ -148,7 +180,8 @@ class StepsClusterTest {
 
     @Test
     @Tag("long")
-    void theAddressOfACutOffOwnerDoesNotWaitForDown() throws IOException {
+    void theAddressOfACutOffOwnerWaitsForDownNoLongerThanTheGuard() throws IOException {
+        file.with("ip", "{'guard': '2 s'}");
         start();
         create("hang.down.h1");
 

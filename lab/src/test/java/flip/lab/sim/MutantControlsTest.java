@@ -165,7 +165,13 @@ class MutantControlsTest {
                         "a fence that failed counts as done",
                         Mutant.of("flip.systems.reconciler.Fences", "if (end.succeeded())", "if (true)"),
                         () -> SMALL.always(Fault.FENCE, CRASH).only(ISOLATION),
-                        3));
+                        3),
+                // I25
+                of(
+                        "the next owner does not wait for the guard of its system",
+                        Mutant.of("flip.systems.reconciler.Acquirer", "guards.awaited(placed).isEmpty()", "true"),
+                        () -> SMALL.always(Fault.GUARD, ISOLATION).only(ISOLATION),
+                        1));
     }
 
     /** Further controls of rules of the protocol. */

@@ -25,6 +25,8 @@ class SeedsTest {
     private static final Swarm SWARM = Swarm.ALL.withElections();
     private static final Swarm LINGERING = Swarm.ALL.sizes(3).always(Fault.LINGER, Fault.ORDERS);
     private static final String LINGERING_OPTIONS = " --servers 3 --always LINGER,ORDERS --no-elections";
+    private static final Swarm GUARDED = Swarm.ALL.sizes(3).always(Fault.GUARD, Fault.ISOLATION);
+    private static final String GUARDED_OPTIONS = " --servers 3 --always GUARD,ISOLATION --no-elections";
     private static final int SHORT_RUN_SECONDS = 500;
     private static final int FIXED_SEEDS = 20;
     private static final int FRESH_SEEDS = 700;
@@ -110,6 +112,19 @@ class SeedsTest {
         assertNoViolation(runFresh(LINGERING, FRESH_PAIRS / 2), LINGERING_OPTIONS);
     }
 
+    @Test
+    @Tag("slow")
+    void fixedSeedsWithOwnGuardsViolateNoInvariant() {
+        assertNoViolation(run(GUARDED, LongStream.of(1, 2)), GUARDED_OPTIONS);
+    }
+
+    @Test
+    @Tag("long")
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
+    void freshSeedsWithOwnGuardsViolateNoInvariant() {
+        assertNoViolation(runFresh(GUARDED, FRESH_PAIRS / 2), GUARDED_OPTIONS);
+    }
+
     private static List<Report> runFresh(Swarm swarm, int count) {
         long first = new SplittableRandom().nextLong(1L << 40);
         Stopwatch stopwatch = Stopwatch.createStarted();
@@ -147,9 +162,9 @@ class SeedsTest {
                 .as("voters")
                 .contains(3, 4, 5, 7);
         assertThat(reports).extracting(Report::nonVoters).contains(0, 1, 2);
-        // Only pairs have a witness and dead ports: see SimWitnessTest and SimDeadPortTest. Lingering has a family of
-        // its own.
-        assertThat(EnumSet.complementOf(EnumSet.of(Fault.WITNESS, Fault.DEAD_PORT, Fault.LINGER)))
+        // Only pairs have a witness and dead ports: see SimWitnessTest and SimDeadPortTest. Lingering and guards have
+        // families of their own.
+        assertThat(EnumSet.complementOf(EnumSet.of(Fault.WITNESS, Fault.DEAD_PORT, Fault.LINGER, Fault.GUARD)))
                 .allSatisfy(fault -> assertThat(reports)
                         .as("%s happens", fault)
                         .anyMatch(it -> it.counts().containsKey(fault)));

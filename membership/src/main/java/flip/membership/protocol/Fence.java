@@ -9,6 +9,18 @@ public record Fence(String system, ServerId server, Incarnation incarnation) imp
             .thenComparingLong(it -> it.incarnation().identity())
             .thenComparingLong(it -> it.incarnation().number());
 
+    /**
+     * Makes the report that the guard times of all systems are over for this incarnation. It has the form of a fence of
+     * no system, which version 1.1 passes on in its views without acting on it.
+     */
+    public static Fence ofGuards(ServerId server, Incarnation incarnation) {
+        return new Fence("", server, incarnation);
+    }
+
+    public boolean isOfGuards() {
+        return system.isEmpty();
+    }
+
     @Override
     public int compareTo(Fence other) {
         return ORDER.compare(this, other);

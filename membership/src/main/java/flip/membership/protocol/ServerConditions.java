@@ -9,7 +9,8 @@ import com.google.common.collect.ImmutableSortedSet;
  *
  * @param health condition of each system for which the server is not fit, is not ready, or has a role
  * @param failed systems of which so many groups fail there that the server is given none
- * @param fenced fences that have succeeded or timed out, so that nobody waits for them any more
+ * @param fenced fences that have succeeded or timed out, so that nobody waits for them any more, and the reports of
+ *     {@link Fence#ofGuards}
  */
 public record ServerConditions(
         ImmutableSortedMap<String, HealthCondition> health,

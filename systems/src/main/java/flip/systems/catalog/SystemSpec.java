@@ -4,6 +4,7 @@ import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.Timing;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
@@ -26,6 +27,7 @@ import java.util.stream.Stream;
  * @param handoverTimeout under {@code freeze}, longest wait of a new owner for the release
  * @param parallel most runs at a time
  * @param supervision checks, job and hooks
+ * @param guard the system's own guard time, as configured; {@link #ownGuard} is what counts
  */
 public record SystemSpec(
         String name,
@@ -41,7 +43,8 @@ public record SystemSpec(
         Duration failureTimeout,
         Duration handoverTimeout,
         int parallel,
-        Supervision supervision) {
+        Supervision supervision,
+        Guard guard) {
     /** Rule for the placement of groups. */
     public enum Kind {
         /** Each group is on one server. */
@@ -82,6 +85,53 @@ public record SystemSpec(
         if (retries < 0) {
             throw new IllegalArgumentException("retries must not be negative, unlike " + retries);
         }
+    }
+
+    /** Makes a system that needs no more than the cluster's guard. */
+    public SystemSpec(
+            String name,
+            Kind kind,
+            ImmutableList<DataGroup> groups,
+            ImmutableList<ServerId> servers,
+            ImmutableList<ResourceAgent> steps,
+            NoQuorumPolicy policy,
+            Conflict conflict,
+            Duration timeout,
+            int retries,
+            Duration retryDelay,
+            Duration failureTimeout,
+            Duration handoverTimeout,
+            int parallel,
+            Supervision supervision) {
+        this(
+                name,
+                kind,
+                groups,
+                servers,
+                steps,
+                policy,
+                conflict,
+                timeout,
+                retries,
+                retryDelay,
+                failureTimeout,
+                handoverTimeout,
+                parallel,
+                supervision,
+                Guard.NONE);
+    }
+
+    /**
+     * The system's own guard time. It is zero if waiting would protect nothing, because a server that is cut off keeps
+     * its data, or because all servers have them.
+     */
+    public Duration ownGuard() {
+        return policy == NoQuorumPolicy.STOP && kind != Kind.REPLICATE ? guard.time() : Duration.ZERO;
+    }
+
+    /** The time from the end of a lease until another server may acquire data of this system. */
+    public Duration guardTime(Timing timing) {
+        return Comparators.max(timing.guard(), ownGuard());
     }
 
     /** Resource agent of the first step. It puts the datum itself on the host, such as an address. */
@@ -184,15 +234,20 @@ public record SystemSpec(
 
     /** Returns this system with another supervision. */
     public SystemSpec with(Supervision other) {
-        return with(groups, other);
+        return with(groups, other, guard);
     }
 
     /** Returns this system with other groups. */
     public SystemSpec with(ImmutableList<DataGroup> others) {
-        return with(others, supervision);
+        return with(others, supervision, guard);
     }
 
-    private SystemSpec with(ImmutableList<DataGroup> others, Supervision other) {
+    /** Returns this system with another guard. */
+    public SystemSpec with(Guard other) {
+        return with(groups, supervision, other);
+    }
+
+    private SystemSpec with(ImmutableList<DataGroup> others, Supervision other, Guard otherGuard) {
         return new SystemSpec(
                 name,
                 kind,
@@ -207,6 +262,7 @@ public record SystemSpec(
                 failureTimeout,
                 handoverTimeout,
                 parallel,
-                other);
+                other,
+                otherGuard);
     }
 }

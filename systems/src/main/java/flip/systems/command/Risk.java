@@ -3,12 +3,14 @@ package flip.systems.command;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Sets;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.Timing;
 import flip.membership.protocol.Witness;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Datum;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -54,11 +56,6 @@ public record Risk(Kind kind, String subject) {
                 && !(before.configuration().witness() instanceof Witness.Gateway)) {
             risks.add(new Risk(Kind.GATEWAY_WITNESS, gateway.address()));
         }
-        boolean isGuardShorter = next.configuration()
-                        .timing()
-                        .guard()
-                        .compareTo(before.configuration().timing().guard())
-                < 0;
         for (SystemSpec was : before.systems().values()) {
             Optional<SystemSpec> now = Optional.ofNullable(next.systems().get(was.name()))
                     .filter(it -> !it.servers().isEmpty() || was.servers().isEmpty());
@@ -73,11 +70,19 @@ public record Risk(Kind kind, String subject) {
                 }
             }
             if (now.isPresent() && was.kind() != SystemSpec.Kind.REPLICATE) {
+                Duration guard = now.get().guardTime(next.configuration().timing());
+                boolean isGuardShorter =
+                        guard.compareTo(chosenGuard(was, before.configuration().timing())) < 0;
                 weakenings(was, now.get(), losesLease, isGuardShorter)
                         .forEach(it -> risks.add(new Risk(it, was.name())));
             }
         }
         return risks.build();
+    }
+
+    /** A system's default guard is only flip's guess, so an operator who replaces it takes no protection away. */
+    private static Duration chosenGuard(SystemSpec spec, Timing timing) {
+        return spec.guard().isDefault() ? timing.guard() : spec.guardTime(timing);
     }
 
     private static ImmutableSet<Kind> weakenings(

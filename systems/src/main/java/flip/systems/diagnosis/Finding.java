@@ -60,6 +60,8 @@ public record Finding(
         /** A former owner has released only some of the steps. */
         PARTIAL_RELEASE,
         FENCE,
+        /** A lost server still has time to release the datum. */
+        GUARD,
         ACQUIRE,
         /** The owner has acquired only some of the steps. */
         PARTIAL_ACQUIRE,

@@ -269,6 +269,9 @@ final class ProblemFinder {
         if (Objects.requireNonNull(status.systems().get(system)).awaitsFence()) {
             return Cause.FENCE;
         }
+        if (group.guardedFor().isPresent()) {
+            return Cause.GUARD;
+        }
         return withSteps(system).isPresent() ? Cause.PARTIAL_ACQUIRE : Cause.ACQUIRE;
     }
 

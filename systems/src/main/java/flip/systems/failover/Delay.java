@@ -25,6 +25,8 @@ public enum Delay {
     RELEASE,
     /** The new owner had to fence the former one before it acquired the data. */
     FENCE,
+    /** The new owner gave the former one the time of the system's own guard. */
+    GUARD,
     ACQUISITION,
     /** The former owner had retried a failed script, which the downtime does not include. */
     RETRIES

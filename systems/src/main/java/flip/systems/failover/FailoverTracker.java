@@ -418,6 +418,12 @@ public final class FailoverTracker {
 
         private Duration stall = Duration.ZERO;
 
+        /** How long the data have waited for their system's own guard. */
+        private Duration guardWait = Duration.ZERO;
+
+        /** The moment up to which {@link #guardWait} counts, while that wait goes on. */
+        private Optional<Moment> guardedAt = Optional.empty();
+
         /** Last good try of an unfit former owner, once it is known. */
         private Optional<Moment> lastServed = Optional.empty();
 
@@ -524,6 +530,8 @@ public final class FailoverTracker {
             part.lastServed = lastServed;
             part.delay = delay;
             part.stall = stall;
+            part.guardWait = guardWait;
+            part.guardedAt = guardedAt;
             open.put(spec.name(), part);
             return part;
         }
@@ -581,6 +589,7 @@ public final class FailoverTracker {
         /** Looks for progress, and tells the listener. Returns whether the failover is over. */
         boolean advance(Moment now, Map<ServerId, MemberStatus> members) {
             markEndOfWait(now);
+            trackGuard(now);
             if (id.isEmpty() && from.equals(self) && node.isStopping()) {
                 return !waitsForSuccessor; // This agent will be gone before the end.
             }
@@ -615,6 +624,24 @@ public final class FailoverTracker {
             }
             changed = false;
             return false;
+        }
+
+        private void trackGuard(Moment now) {
+            boolean isGuarded =
+                    !to.isEmpty() && !paused && placedGroups().limit(1).anyMatch(node::isGuarded);
+            changed |= isGuarded != guardedAt.isPresent();
+            guardedAt.ifPresent(at -> guardWait = guardWait.plus(now.since(at)));
+            guardedAt = isGuarded ? Optional.of(now) : Optional.empty();
+        }
+
+        private Delay longestWait(State state) {
+            if (state == State.ENDED
+                    ? guardWait.multipliedBy(2).compareTo(timeline.gap()) > 0
+                    : state == State.OPEN && guardedAt.isPresent()) {
+                return Delay.GUARD;
+            }
+            return delay.filter(it -> it != Delay.NO_SUCCESSOR || state != State.ABANDONED || to.isEmpty())
+                    .orElseGet(() -> state == State.ENDED ? timeline.delay(cause, spec, plan.timing()) : Delay.NONE);
         }
 
         /** The gap of a planned move begins when the former owner ends its wait. */
@@ -780,8 +807,7 @@ public final class FailoverTracker {
                     ended ? Optional.of(timeline.gap()) : Optional.empty(),
                     timeline.isEstimated() || cause.isAnnouncedLate(),
                     timeline.steps(),
-                    delay.filter(it -> it != Delay.NO_SUCCESSOR || state != State.ABANDONED || to.isEmpty())
-                            .orElseGet(() -> ended ? timeline.delay(cause, spec, plan.timing()) : Delay.NONE),
+                    longestWait(state),
                     stall);
         }
     }

@@ -47,10 +47,11 @@ import java.util.stream.Stream;
  *       {@code "no_quorum_policy": "freeze"} gives up this wait, after its {@code handover_timeout}.
  * </ul>
  *
- * <p>A group may also have to wait for a fence, a role check or the lock of an election, and for its turn, because only
- * a limited number of runs can be under way at once. The lease can expire during such a wait, so the conditions are
- * checked again immediately before each start. Within a group, one {@code alive} follows another, and all data get
- * their first step before any gets its second, so that no address waits for a slow script.
+ * <p>A group may also have to wait for its system's own guard ({@link Guards}), a fence, a role check or the lock of an
+ * election, and for its turn, because only a limited number of runs can be under way at once. The lease can expire
+ * during such a wait, so the conditions are checked again immediately before each start. Within a group, one
+ * {@code alive} follows another, and all data get their first step before any gets its second, so that no address waits
+ * for a slow script.
  */
 final class Acquirer {
     private final ServerId self;
@@ -62,6 +63,7 @@ final class Acquirer {
     private final ActiveRuns runs;
     private final LastWillTracker lastWill;
     private final Fences fences;
+    private final Guards guards;
     private final HealthReporter healthReporter;
     private final List<Action> actions;
 
@@ -104,6 +106,7 @@ final class Acquirer {
             ActiveRuns runs,
             LastWillTracker lastWill,
             Fences fences,
+            Guards guards,
             HealthReporter healthReporter,
             List<Action> actions) {
         this.self = self;
@@ -115,6 +118,7 @@ final class Acquirer {
         this.runs = runs;
         this.lastWill = lastWill;
         this.fences = fences;
+        this.guards = guards;
         this.healthReporter = healthReporter;
         this.actions = actions;
     }
@@ -338,6 +342,7 @@ final class Acquirer {
                         .isPresent()
                 && !awaitingInterface.contains(placed.spec().name())
                 && fences.allow(placed.spec())
+                && guards.awaited(placed).isEmpty()
                 && !Leadership.lacksLock(placed.spec(), desiredState.plan().view(), self)
                 && hasRole(placed.spec())
                 && isReady(placed, context);

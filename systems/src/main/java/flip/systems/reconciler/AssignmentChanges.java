@@ -99,10 +99,13 @@ final class AssignmentChanges {
             });
         }
         after.conditions()
-                .forEach((server, present) -> Sets.difference(
-                                present.fenced(),
-                                before.view().conditionsOf(server).fenced())
-                        .forEach(fence -> changes.add(new Action.Publish(fenceEnded(server, fence)))));
+                .forEach((server, present) ->
+                        Sets.difference(
+                                        present.fenced(),
+                                        before.view().conditionsOf(server).fenced())
+                                .stream()
+                                .filter(fence -> !fence.isOfGuards())
+                                .forEach(fence -> changes.add(new Action.Publish(fenceEnded(server, fence)))));
         return changes;
     }
 

@@ -23,6 +23,7 @@ import java.util.Set;
  */
 public final class Fences {
     private final ServerId self;
+    private final Guards guards;
     private final List<Action> actions;
 
     /** End of the wait for each open fence. The wait begins with a lease. */
@@ -32,11 +33,16 @@ public final class Fences {
     private final Map<Fence, Moment> failedAt = new LinkedHashMap<>();
 
     private final Set<Fence> ended = new LinkedHashSet<>();
+
+    /** Those of the ended fences that this server has only given up. */
+    private final Set<Fence> timedOut = new LinkedHashSet<>();
+
     private final List<Fence> due = new ArrayList<>();
     private final List<Fence> reported = new ArrayList<>();
     private Moment nextRetryAt = Moment.FOREVER;
 
-    Fences(ServerId self, List<Action> actions) {
+    Fences(ServerId self, Guards guards, List<Action> actions) {
+        this.guards = guards;
         this.self = self;
         this.actions = actions;
     }
@@ -44,6 +50,7 @@ public final class Fences {
     void tryEnded(Moment now, Event.FenceEnded end) {
         if (end.succeeded()) {
             ended.add(end.fence());
+            timedOut.remove(end.fence());
         } else {
             failedAt.put(end.fence(), now);
         }
@@ -67,6 +74,7 @@ public final class Fences {
             }
         }
         ended.retainAll(all);
+        timedOut.retainAll(all);
         failedAt.keySet().retainAll(all);
         open.keySet().retainAll(all);
         open.keySet().removeAll(ended);
@@ -82,6 +90,7 @@ public final class Fences {
                         .anyMatch(by -> view.conditionsOf(by).fenced().contains(fence))) {
             ended.add(fence);
         } else if (!until.isAfter(now) && ended.add(fence)) {
+            timedOut.add(fence);
             actions.add(new Action.Publish(new Notice.Generic(
                             Notice.Code.FENCE_TIMED_OUT,
                             "the fencing of "
@@ -95,7 +104,10 @@ public final class Fences {
         boolean first =
                 spec.servers().stream().filter(view::isAvailable).limit(1).anyMatch(self::equals);
         if (first && ended.contains(fence)) {
-            reported.add(fence);
+            // I25: a report also ends the system's guard, which a fence that has not succeeded must not do.
+            if (!timedOut.contains(fence) || !guards.isOpen(spec, fence.server())) {
+                reported.add(fence);
+            }
         } else if (first && leased) {
             Moment failed = failedAt.get(fence);
             Moment retryAt = failed == null ? now : failed.plus(spec.retryDelay());

@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Iterables;
 import flip.membership.Notice;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.Message;
@@ -70,6 +71,7 @@ public final class Reconciler {
     private final LastWillTracker lastWill;
     private final Settlement settlement;
     private final RunResults results;
+    private final Guards guards;
     private final Fences fences;
     private final Links links = new Links();
     private final HealthReporter healthReporter;
@@ -109,7 +111,8 @@ public final class Reconciler {
         lastWill = new LastWillTracker();
         settlement = new Settlement(desiredState, holdings);
         wantedExclusions = new WantedExclusions(desiredState, holdings, pendingGroups);
-        fences = new Fences(self, actions);
+        guards = new Guards(desiredState);
+        fences = new Fences(self, guards, actions);
         states = new GroupStateTracker(desiredState, holdings, pendingGroups, healthReporter, actions);
         acquirer = new Acquirer(
                 self,
@@ -121,6 +124,7 @@ public final class Reconciler {
                 runs,
                 lastWill,
                 fences,
+                guards,
                 healthReporter,
                 actions);
         conflictResolver = new ConflictResolver(actions);
@@ -365,6 +369,7 @@ public final class Reconciler {
             wakeAt = Moment.earlier(wakeAt, pendingGroups.wakeAt(now));
             wakeAt = Moment.earlier(wakeAt, releaser.wakeAt(now));
             wakeAt = Moment.earlier(wakeAt, fences.wakeAt());
+            wakeAt = Moment.earlier(wakeAt, guards.wakeAt());
             wakeAt = Moment.earlier(wakeAt, rollbacks.wakeAt());
             wakeAt = Moment.earlier(wakeAt, settlement.wakeAt());
             wakeAt = Moment.earlier(wakeAt, holdings.wakeAt(now));
@@ -396,6 +401,7 @@ public final class Reconciler {
         acquirer.repair(now, snapshot, isActive(snapshot));
         releaser.start(now, snapshot, releasingAll, leaving);
         if (all) {
+            guards.update(now, snapshot);
             fences.update(now, desiredState.plan(), snapshot);
             rollbacks.retrySkipped(now);
             acquirer.start(now, snapshot, isActive(snapshot));
@@ -415,7 +421,7 @@ public final class Reconciler {
                 new ServerConditions(
                         healthReporter.reports(),
                         wantedExclusions.failed(),
-                        ImmutableSortedSet.copyOf(fences.reported())));
+                        ImmutableSortedSet.copyOf(Iterables.concat(fences.reported(), guards.reported()))));
         if (!request.equals(requested)) {
             requested = request;
             // The request goes before ReportReleased, because the next incarnation must know its exclusions.
@@ -451,13 +457,24 @@ public final class Reconciler {
      */
     private void reportReleased() {
         boolean over = !leaving && desiredState.isNotUp() && holdings.isEachReleaseFailing();
-        if ((releasingAll || !swept) && (over || !isAnythingHeld())) {
+        if ((releasingAll || !swept) && ((over && !isGuardNeeded()) || !isAnythingHeld())) {
             holdings.endIncarnation();
             swept = true;
             releasingAll = false;
             trigger.change();
             actions.add(new Action.ReportReleased());
         }
+    }
+
+    /**
+     * I25: the others take a new incarnation as proof that everything is released, and stop waiting. A failed
+     * {@code down} may still succeed within its system's guard, so that proof must not come earlier.
+     */
+    private boolean isGuardNeeded() {
+        return guards.isAnyOpen()
+                && holdings.all().stream()
+                        .filter(Holding::isHeld)
+                        .anyMatch(it -> guards.isOpen(desiredState.spec(it.configuredDatum()), desiredState.self()));
     }
 
     private boolean isDone() {
@@ -467,6 +484,7 @@ public final class Reconciler {
                 && settlement.epoch() == desiredState.view().epoch()
                 && !holdings.isAnythingToBeReleased()
                 && !fences.isAnyOpen()
+                && !guards.isAnyOpen()
                 && acquirer.isDone();
     }
 
@@ -596,6 +614,10 @@ public final class Reconciler {
 
     public Links links() {
         return links;
+    }
+
+    public Guards guards() {
+        return guards;
     }
 
     public Fences fences() {

@@ -13,6 +13,7 @@ import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.membership.witness.WitnessStatus;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.Guard;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.reconciler.FormerOwner;
@@ -185,12 +186,14 @@ public record NodeStatus(
      *
      * @param kind shard, replicate or singleton
      * @param policy freeze or stop
+     * @param guard the system's own guard time
      * @param awaitsFence whether data wait for a fence; only the servers of the system know
      * @param groups groups by name
      */
     public record SystemStatus(
             SystemSpec.Kind kind,
             SystemSpec.NoQuorumPolicy policy,
+            Guard guard,
             boolean awaitsFence,
             ImmutableSortedMap<String, GroupStatus> groups) {
         private boolean isOutdated() {
@@ -208,6 +211,7 @@ public record NodeStatus(
      * @param releasing former owners that are known not to have released it yet
      * @param data state of each datum on this server
      * @param blockedBy servers that must release the group before this server acquires it
+     * @param guardedFor the lost server that still has time to release the group, by the system's own guard
      * @param outage whether the group is on no server
      */
     public record GroupStatus(
@@ -216,6 +220,7 @@ public record NodeStatus(
             ImmutableList<ServerId> releasing,
             ImmutableSortedMap<String, DatumStatus> data,
             ImmutableSortedSet<ServerId> blockedBy,
+            Optional<ServerId> guardedFor,
             Outage outage) {}
 
     /** Whether a group is on no server. */

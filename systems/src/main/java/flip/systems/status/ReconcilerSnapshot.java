@@ -12,6 +12,7 @@ import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.PlacedGroup;
 import flip.systems.placement.Plan;
 import flip.systems.reconciler.DesiredState;
+import flip.systems.reconciler.Guards;
 import flip.systems.reconciler.Holdings;
 import flip.systems.reconciler.Reconciler;
 import flip.systems.status.NodeStatus.DatumStatus;
@@ -26,6 +27,7 @@ import java.util.Objects;
  * @param holdings data that are held here, or have failed here
  * @param awaited servers that must release a group before this one acquires it
  * @param awaitingFence systems whose data wait for a fence
+ * @param guarded for each group that waits for its system's guard, the lost server that may still be releasing it
  */
 record ReconcilerSnapshot(
         long reconciliations,
@@ -34,7 +36,8 @@ record ReconcilerSnapshot(
         ImmutableLongArray ownedSince,
         ImmutableList<Holdings.Entry> holdings,
         ImmutableMap<DataGroupName, ImmutableSortedSet<ServerId>> awaited,
-        ImmutableSet<String> awaitingFence) {
+        ImmutableSet<String> awaitingFence,
+        ImmutableMap<DataGroupName, ServerId> guarded) {
     static DatumStatus status(Holdings.Entry entry, Plan plan) {
         return new DatumStatus(
                 entry.state(),
@@ -58,7 +61,16 @@ record ReconcilerSnapshot(
                 plan.systems().values().stream()
                         .filter(spec -> !reconciler.fences().allow(spec))
                         .map(SystemSpec::name)
-                        .collect(ImmutableSet.toImmutableSet()));
+                        .collect(ImmutableSet.toImmutableSet()),
+                guarded(reconciler.guards(), plan));
+    }
+
+    private static ImmutableMap<DataGroupName, ServerId> guarded(Guards guards, Plan plan) {
+        ImmutableMap.Builder<DataGroupName, ServerId> guarded = ImmutableMap.builder();
+        if (guards.isAnyOpen()) {
+            plan.groups().forEach((name, placed) -> guards.awaited(placed).ifPresent(it -> guarded.put(name, it)));
+        }
+        return guarded.buildOrThrow();
     }
 
     /** Returns this copy if it is up to date, or else a new one. */

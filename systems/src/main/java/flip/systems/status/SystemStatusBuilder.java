@@ -15,6 +15,7 @@ import flip.systems.status.NodeStatus.GroupStatus;
 import flip.systems.status.NodeStatus.Outage;
 import flip.systems.status.NodeStatus.SystemStatus;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** Builds the systems' part of a {@link NodeStatus}: the plan, and what this server holds. */
@@ -49,6 +50,7 @@ final class SystemStatusBuilder {
                             ImmutableList.of(),
                             ImmutableSortedMap.of(name.datum(), outages.statusHere(name)),
                             ImmutableSortedSet.of(),
+                            Optional.empty(),
                             Outage.NONE));
         }
         return specs.values().stream()
@@ -58,6 +60,7 @@ final class SystemStatusBuilder {
                         spec -> new SystemStatus(
                                 spec.kind(),
                                 spec.policy(),
+                                spec.guard(),
                                 snapshot.awaitingFence().contains(spec.name()),
                                 ImmutableSortedMap.copyOf(groups.row(spec.name())))));
     }
@@ -73,6 +76,7 @@ final class SystemStatusBuilder {
                 outages.releasing(placed),
                 data.buildOrThrow(),
                 snapshot.awaitedFor(placed),
+                Optional.ofNullable(snapshot.guarded().get(placed.name())),
                 outages.of(placed));
     }
 }

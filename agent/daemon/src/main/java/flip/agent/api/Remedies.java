@@ -91,7 +91,7 @@ public final class Remedies {
                 "Repair the notify program, and do by hand what it should have done, because flip does not repeat the"
                         + " call.";
             case RELEASE_SLOW ->
-                "Make the `down` script faster, or raise `guard` in flip.json. Otherwise, if this server is cut off,"
+                "Make the `down` script faster, or raise the `guard` of its system. Otherwise, if this server is cut off,"
                         + " another one may take over before this one has let go.";
             case ELECTIONS_STALLED ->
                 "Check the load and the disk of that server, and the network to it. If this lasts, restart its agent.";

@@ -213,7 +213,6 @@ final class AddressSystems {
 
     /** Warns of more addresses than scripts release within the guard. Follows {@link #check}. */
     void checkGuard(ClusterSpec clusterSpec) {
-        Duration guard = clusterSpec.configuration().timing().guard();
         int released = 0;
         for (Scripted each : scripted) {
             SystemSpec spec = clusterSpec.systems().get(each.system());
@@ -221,6 +220,7 @@ final class AddressSystems {
                 continue;
             }
             released += each.addresses();
+            Duration guard = spec.guardTime(clusterSpec.configuration().timing());
             if (SCRIPT_RELEASE_TIME.multipliedBy(released).compareTo(guard) > 0) {
                 problems.warning(
                         each.position(),

@@ -38,7 +38,7 @@ final class ClusterConfigReader {
         ImmutableSortedMap<String, SystemSpec> systems = file.object()
                 .find("cluster")
                 .flatMap(value -> JsonFields.of(value, ConfigKeys.CLUSTER, problems))
-                .map(cluster -> new SystemsReader(cluster, servers, self).read())
+                .map(cluster -> new SystemsReader(cluster, servers, self, file.has("guard")).read())
                 .orElse(ImmutableSortedMap.of());
         Optional<Long> quorum = quorum(servers);
         Duration maxTtl = maxTtl();

@@ -69,6 +69,7 @@ record ConfigKeys(String of, ImmutableSortedSet<String> known, ImmutableSortedSe
             "linger",
             "config",
             "no_quorum_policy",
+            "guard",
             "conflict",
             "timeout",
             "script_timeout",

@@ -9,6 +9,7 @@ import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
 import flip.membership.protocol.Witness;
 import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.Guard;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
@@ -34,6 +35,11 @@ public record Guarantees(ImmutableList<String> sentences) {
     /** The same as a sentence. */
     public static final String GATEWAY_PROMISE = "Weaker guarantee: " + GATEWAY_RISK + ".";
 
+    /** What to do about the wait of a system whose configuration does not say how long its {@code down} takes. */
+    private static final String DEFAULT_GUARD_ADVICE =
+            "That is the default for a down script of your own. For a faster failover, write the longest time that"
+                    + " the script needs into the system, such as \"guard\": \"2 s\".";
+
     /** Works out the guarantees of a configuration. */
     public static Guarantees of(ClusterSpec clusterSpec) {
         ClusterConfig configuration = clusterSpec.configuration();
@@ -43,6 +49,7 @@ public record Guarantees(ImmutableList<String> sentences) {
         List<String> sentences = new ArrayList<>();
         sentences.add(agreement(configuration));
         sentences.addAll(failover(clusterSpec));
+        sentences.addAll(ownGuards(clusterSpec));
         sentences.addAll(witness(configuration));
         sentences.add("A planned stop of an agent waits for no timeout, so the move takes only the time to release"
                 + " and then to acquire.");
@@ -70,6 +77,17 @@ public record Guarantees(ImmutableList<String> sentences) {
         });
         sentences.addAll(traffic(configuration));
         return new Guarantees(ImmutableList.copyOf(sentences));
+    }
+
+    /** Names the setting behind the wait of a system, and says how to shorten that wait. */
+    public static String guardAdvice(String system, Guard guard) {
+        return "The \"guard\" of system %s is %s. %s"
+                .formatted(
+                        system,
+                        Durations.spelled(guard.time()),
+                        guard.isDefault()
+                                ? DEFAULT_GUARD_ADVICE
+                                : "Lower it only if the release never takes that long.");
     }
 
     private static String agreement(ClusterConfig configuration) {
@@ -110,6 +128,25 @@ public record Guarantees(ImmutableList<String> sentences) {
         return "Failover: when " + lost + " fails, the others wait at most " + Durations.spelled(most) + " (on average "
                 + Durations.spelled(average)
                 + "). They then need two network round trips, plus the time to acquire the address or job.";
+    }
+
+    /** Names the systems that fail over later than the others, and the setting that decides by how much. */
+    private static List<String> ownGuards(ClusterSpec clusterSpec) {
+        Timing timing = clusterSpec.configuration().timing();
+        Multimap<Guard, String> systems = LinkedHashMultimap.create();
+        clusterSpec.systems().values().stream()
+                .filter(spec -> spec.ownGuard().compareTo(timing.guard()) > 0)
+                .forEach(spec -> systems.put(spec.guard(), spec.name()));
+        List<String> sentences = new ArrayList<>();
+        systems.asMap()
+                .forEach((guard, names) -> sentences.add(
+                        "For %s they wait %s instead, because a server that is cut off gets a \"guard\" of %s to release it.%s"
+                                .formatted(
+                                        ProblemText.list(names),
+                                        Durations.spelled(timing.pingTimeout().plus(guard.time())),
+                                        Durations.spelled(guard.time()),
+                                        guard.isDefault() ? " " + DEFAULT_GUARD_ADVICE : "")));
+        return sentences;
     }
 
     private static boolean hasWitness(ClusterConfig configuration) {
@@ -153,7 +190,7 @@ public record Guarantees(ImmutableList<String> sentences) {
         ClusterConfig configuration = clusterSpec.configuration();
         boolean driver = spec.firstStep() instanceof ResourceAgent.Driver;
         String byDriver = "no, provided that its driver releases everything within "
-                + Durations.spelled(configuration.timing().guard());
+                + Durations.spelled(spec.guardTime(configuration.timing()));
         String killed = "If the owner's agent is killed or hangs while its host keeps running: "
                 + (driver
                         ? byDriver
@@ -209,7 +246,7 @@ public record Guarantees(ImmutableList<String> sentences) {
                 " (a split brain)? With \"no_quorum_policy\": \"stop\":",
                 "If the owner's host fails: no",
                 isolated,
-                cutOff + (driver ? byDriver : released(clusterSpec)),
+                cutOff + (driver ? byDriver : released(spec, clusterSpec)),
                 killed,
                 "If the owner's \"down\" script fails: no, because no other server takes over. If the"
                         + " owner is also cut off, or its agent hangs: yes, until the script succeeds");
@@ -231,11 +268,11 @@ public record Guarantees(ImmutableList<String> sentences) {
                     + " \"down\" does not run until `flip release` or the agent's next start.");
             if (stops) {
                 lines.add("Scripts: if the owner is cut off and \"down\" takes longer than the guard time of "
-                        + Durations.spelled(timing.guard())
+                        + Durations.spelled(spec.guardTime(timing))
                         + ", it overlaps with \"alive\" on the next owner"
                         + (spec.supervision().fence().isPresent()
                                 ? ", unless the fence succeeds."
-                                : ". A \"fence\" hook prevents that."));
+                                : ". A longer \"guard\" in the system, or a \"fence\" hook, prevents that."));
             }
         }
         if (spec.isLaterStep(Step.JOB)) {
@@ -249,7 +286,7 @@ public record Guarantees(ImmutableList<String> sentences) {
         if (spec.steps().size() > 1 && spec.firstStep() instanceof ResourceAgent.Driver) {
             lines.add("If the agent is killed, the driver cannot tell the others that the scripts or the"
                     + " job have stopped. They therefore wait as they would for a failed server, at most "
-                    + Durations.spelled(timing.longestBinding())
+                    + Durations.spelled(timing.pingTimeout().plus(spec.guardTime(timing)))
                     + ".");
         }
         return lines;
@@ -263,9 +300,10 @@ public record Guarantees(ImmutableList<String> sentences) {
     }
 
     /** States the condition under which scripts release everything in time. They run side by side, up to a limit. */
-    private static String released(ClusterSpec clusterSpec) {
-        Duration guard = clusterSpec.configuration().timing().guard();
-        String afterAlive = Durations.spelled(guard.multipliedBy(3).dividedBy(4));
+    private static String released(SystemSpec system, ClusterSpec clusterSpec) {
+        Timing timing = clusterSpec.configuration().timing();
+        Duration guard = system.guardTime(timing);
+        String afterAlive = Durations.spelled(guard.minus(timing.guard().dividedBy(4)));
         long data = clusterSpec.systems().values().stream()
                 .filter(spec -> spec.policy() == SystemSpec.NoQuorumPolicy.STOP)
                 .flatMap(spec -> spec.groups().stream())

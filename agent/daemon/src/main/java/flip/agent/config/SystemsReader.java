@@ -15,6 +15,7 @@ import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
 import flip.membership.wire.ConditionCodec;
 import flip.systems.catalog.DataGroup;
+import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import java.time.Duration;
@@ -30,10 +31,6 @@ final class SystemsReader {
             "replicate", SystemSpec.Kind.REPLICATE,
             "replicated", SystemSpec.Kind.REPLICATE,
             "singleton", SystemSpec.Kind.SINGLETON);
-
-    private static final ImmutableMap<String, SystemSpec.NoQuorumPolicy> POLICIES = ImmutableMap.of(
-            "freeze", SystemSpec.NoQuorumPolicy.FREEZE,
-            "stop", SystemSpec.NoQuorumPolicy.STOP);
 
     private static final ImmutableMap<String, SystemSpec.Conflict> CONFLICTS = ImmutableMap.of(
             "yield", SystemSpec.Conflict.YIELD,
@@ -56,9 +53,12 @@ final class SystemsReader {
     private final Problems problems;
     private final ImmutableList<ServerEntry> servers;
     private final Optional<ServerId> self;
+    private final boolean hasClusterGuard;
     private final ScriptConfigs configs;
 
-    SystemsReader(JsonFields cluster, ImmutableList<ServerEntry> servers, Optional<ServerId> self) {
+    SystemsReader(
+            JsonFields cluster, ImmutableList<ServerEntry> servers, Optional<ServerId> self, boolean hasClusterGuard) {
+        this.hasClusterGuard = hasClusterGuard;
         this.cluster = cluster;
         this.problems = cluster.problems();
         this.servers = servers;
@@ -147,22 +147,19 @@ final class SystemsReader {
                     "a system that follows a leader cannot prefer a server",
                     "Remove \"prefer\" from the \"data\" of system " + name + ".");
         }
-        SystemSpec.NoQuorumPolicy policy = fields.choice("no_quorum_policy", POLICIES)
-                .orElse(
-                        job || fields.has("follow") || agentReader.isDriver()
-                                ? SystemSpec.NoQuorumPolicy.STOP
-                                : SystemSpec.NoQuorumPolicy.FREEZE);
         Supervision supervision = new SupervisionReader(fields).read(kind);
         Duration handoverTimeout =
                 supervision.scriptTimeout().orElse(Duration.ZERO).plusSeconds(30);
+        ImmutableList<ResourceAgent> steps = agentReader.read();
+        SystemSpec.Conflict conflict = fields.choice("conflict", CONFLICTS).orElse(SystemSpec.Conflict.YIELD);
         SystemSpec spec = new SystemSpec(
                 name,
                 kind,
                 groups,
                 carriers,
-                agentReader.read(),
-                policy,
-                fields.choice("conflict", CONFLICTS).orElse(SystemSpec.Conflict.YIELD),
+                steps,
+                PartitionSettings.policy(fields, kind, steps, conflict, groups),
+                conflict,
                 fields.duration("timeout", MIN_DURATION).orElse(Duration.ofSeconds(10)),
                 fields.integer("retries", 0, 1000).orElse(3L).intValue(),
                 fields.duration("retry_delay", MIN_DURATION).orElse(Duration.ofSeconds(1)),
@@ -173,7 +170,7 @@ final class SystemsReader {
                         .intValue(),
                 supervision);
         LingerCheck.check(spec, fields);
-        return spec;
+        return spec.with(PartitionSettings.guard(fields, spec, hasClusterGuard));
     }
 
     /** Servers that carry the system, in the order of the roster. */

@@ -1,6 +1,7 @@
 package flip.agent.runtime;
 
 import flip.agent.api.Failover;
+import flip.agent.config.Guarantees;
 import flip.agent.config.TimingReader;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
@@ -81,7 +82,8 @@ final class FailoverTexts {
                 ("Most of the downtime is ping_timeout (%d ms) plus guard (%d ms). Lower values make a failover"
                                 + " faster, but need a steady network.")
                         .formatted(
-                                timing.pingTimeout().toMillis(), timing.guard().toMillis());
+                                timing.pingTimeout().toMillis(),
+                                record.system().guardTime(timing).toMillis());
             case AGREEMENT ->
                 "The servers took unusually long to agree on the failover. Look for a lost quorum, a stalled server"
                         + " or a slow disk.";
@@ -94,6 +96,12 @@ final class FailoverTexts {
             case FENCE ->
                 "Most of the downtime was spent in `fence` and `alive`. The setting fence_timeout limits how long"
                         + " flip waits for the fencing.";
+            case GUARD ->
+                "Most of the downtime is the wait for %s to release it, in case that server is only cut off. %s"
+                        .formatted(
+                                record.from(),
+                                Guarantees.guardAdvice(
+                                        record.system().name(), record.system().guard()));
             case ACQUISITION ->
                 "Most of the downtime was the takeover on the new owner. To shorten it, make `alive` faster, or raise"
                         + " `parallel` if there are many addresses.";

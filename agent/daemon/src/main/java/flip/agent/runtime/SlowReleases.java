@@ -1,6 +1,7 @@
 package flip.agent.runtime;
 
 import com.google.common.base.Splitter;
+import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Maps;
 import com.google.common.primitives.Longs;
@@ -23,6 +24,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -55,7 +57,9 @@ final class SlowReleases implements NodeAdapter, AutoCloseable {
 
     private volatile ImmutableSet<DatumName> relyingOnDown = ImmutableSet.of();
     private ImmutableSet<String> systemsWithScripts = ImmutableSet.of();
-    private volatile Duration guard = Duration.ZERO;
+
+    /** The guard time of each system. */
+    private volatile ImmutableMap<String, Duration> guards = ImmutableMap.of();
 
     SlowReleases(Path dataDir) {
         file = new SideFile(dataDir.resolve("slow-releases"));
@@ -79,7 +83,8 @@ final class SlowReleases implements NodeAdapter, AutoCloseable {
     /** Takes the configuration in force, and forgets what is harmless under it. */
     @Override
     public void use(ClusterSpec spec) {
-        guard = spec.configuration().timing().guard();
+        guards = ImmutableMap.copyOf(Maps.transformValues(
+                spec.systems(), it -> it.guardTime(spec.configuration().timing())));
         relyingOnDown = spec.systems().values().stream()
                 .flatMap(SlowReleases::relyingOnDown)
                 .collect(ImmutableSet.toImmutableSet());
@@ -137,7 +142,11 @@ final class SlowReleases implements NodeAdapter, AutoCloseable {
     }
 
     private boolean isTooSlow(DatumName name, Duration took) {
-        return took.compareTo(guard) > 0 && relyingOnDown.contains(name);
+        return took.compareTo(guard(name)) > 0 && relyingOnDown.contains(name);
+    }
+
+    private Duration guard(DatumName name) {
+        return Objects.requireNonNullElse(guards.get(name.system()), Duration.ZERO);
     }
 
     /** One warning for each system, about its slowest datum. */
@@ -155,7 +164,7 @@ final class SlowReleases implements NodeAdapter, AutoCloseable {
     private Problem warning(DatumName name, Duration took) {
         String message =
                 "the last `down` of %s took %d ms, longer than the guard time of %d ms, so in a network partition two servers would hold it (split brain)"
-                        .formatted(name, took.toMillis(), guard.toMillis());
+                        .formatted(name, took.toMillis(), guard(name).toMillis());
         return Problem.of(ProblemCode.RELEASE_SLOW, message).withDatum(name).with("duration_ms", took.toMillis());
     }
 

@@ -74,7 +74,9 @@ class GuaranteesTest {
 
     @Test
     void anOwnerThatIsCutOffYieldsAddressesWhenItHearsTheOther() {
-        String onEth0 = Fixtures.documented().replace("\"lo0\"", "\"eth0\"");
+        String onEth0 = Fixtures.documented()
+                .replace("\"lo0\"", "\"eth0\"")
+                .replace("\"type\"", "\"no_quorum_policy\": \"freeze\", \"type\"");
         String apart = "  If the owner is cut off from the others: yes, for as long as the network partition lasts";
 
         assertThat(guarantees(onEth0))

@@ -68,9 +68,9 @@ class StepsConfigTest {
         assertThat(String.join("\n", guarantees.sentences()))
                 .containsSubsequence(
                         "the kernel lease blocks the address",
-                        "\"down\" takes longer than the guard time of 375 ms, it overlaps",
+                        "\"down\" takes longer than the guard time of 10 s, it overlaps",
                         "Job: it is killed",
                         "the driver cannot tell the others",
-                        "at most 1.375 s");
+                        "at most 11 s");
     }
 }

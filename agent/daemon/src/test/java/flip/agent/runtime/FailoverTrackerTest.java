@@ -71,6 +71,21 @@ class FailoverTrackerTest {
     }
 
     @Test
+    void theWaitForTheGuardOfASystemIsNamedWhileItLastsAndAfterwards() {
+        TrackedCluster guarded = new TrackedCluster(1, ", \"guard\": \"4 s\"");
+
+        guarded.server("a").crashFor(Duration.ofMinutes(1));
+        guarded.runFor(3);
+        Failover open = guarded.server("b").only();
+        guarded.runFor(3);
+
+        assertThat(open.gapMs()).isNull();
+        assertThat(guarded.server("b").only().gapMs()).isBetween(5000L, 5000 + 2 * PING_MS);
+        assertThat(List.of(open, guarded.server("b").only(), guarded.server("c").only()))
+                .allSatisfy(it -> assertThat(it.advice()).contains("The \"guard\" of system s is 4 s"));
+    }
+
+    @Test
     void theGapAfterACutIsNeverTooShort() {
         Moment cut = cutOffOwner();
 

@@ -19,6 +19,8 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SlowReleasesTest {
     private static final ClusterSpec SPEC = spec(100, "stop", false);
@@ -55,6 +57,23 @@ class SlowReleasesTest {
         }
 
         Release.assertKeptSinceEach("slow-releases.list", Files.readAllLines(folder.resolve("slow-releases")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1000, 1", "1300, 0"})
+    void theFileOfAnEarlierReleaseIsJudgedByTheGuardOfItsSystem(int guardMillis, int warnings) throws IOException {
+        Release release = Release.having("data_dir/slow-releases").get(0);
+        Files.copy(release.path("data_dir/slow-releases"), folder.resolve("slow-releases"));
+        String text =
+                release.text("data_dir/undo-3.json").replace("\"alive\"", "\"guard\":" + guardMillis + ",\"alive\"");
+
+        try (SlowReleases releases = new SlowReleases(folder)) {
+            releases.use(AgreedSpecReader.forAnyServer().read(text));
+
+            assertThat(releases.warnings())
+                    .hasSize(warnings)
+                    .allMatch(it -> it.line().contains("1214 ms"));
+        }
     }
 
     @Test

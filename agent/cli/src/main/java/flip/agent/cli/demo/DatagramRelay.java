@@ -105,6 +105,7 @@ final class DatagramRelay implements DemoNetwork {
         system.remove("driver");
         system.addProperty("alive", PRINT);
         system.addProperty("down", PRINT);
+        system.addProperty("guard", "100 ms"); // Without this, a failover would wait 10 s for that script.
         JsonArray programs = new JsonArray();
         programs.add(PRINT);
         configuration.add("programs", programs);

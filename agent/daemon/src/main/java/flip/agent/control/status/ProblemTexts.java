@@ -9,6 +9,7 @@ import flip.agent.api.Explanation;
 import flip.agent.api.Problem;
 import flip.agent.api.Remedies;
 import flip.agent.api.Resource;
+import flip.agent.config.Guarantees;
 import flip.agent.control.status.StatusReportBuilder.AgentPart;
 import flip.agent.os.ShellQuoting;
 import flip.membership.protocol.Fitness;
@@ -17,6 +18,7 @@ import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServiceRole;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.Guard;
 import flip.systems.catalog.Order;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
@@ -110,6 +112,7 @@ final class ProblemTexts {
                     PAUSED,
                     RELEASE,
                     FENCE,
+                    GUARD,
                     ACQUIRE,
                     NO_LEADER,
                     NO_ROUTE,
@@ -359,6 +362,7 @@ final class ProblemTexts {
                         .withRemedy(
                                 "The new owner waits until the `fence` hook succeeds or `fence_timeout` is over. Look for the"
                                         + " hook's output in the logs.");
+            case GUARD -> guarded(finding, where + owner);
             case PARTIAL_ACQUIRE ->
                 ofDatum(finding, missingStep(owner, here(finding)))
                         .withRemedy("Run `flip status` on " + owner
@@ -369,6 +373,14 @@ final class ProblemTexts {
                         .withRemedy("If this lasts, read the log on " + owner
                                 + " to see why its driver or `alive` script is slow or fails.");
         };
+    }
+
+    private Problem guarded(Finding finding, String whereAndOwner) {
+        ServerId lost = group(finding).guardedFor().orElseThrow();
+        Guard guard =
+                Objects.requireNonNull(status.systems().get(finding.system())).guard();
+        return ofDatum(finding, whereAndOwner + " waits for the guard time, in case " + lost + " is still releasing it")
+                .withRemedy("This wait ends by itself. " + Guarantees.guardAdvice(finding.system(), guard));
     }
 
     /** Describes what the owner lacks. Only on the owner itself is the step known. */

@@ -207,6 +207,28 @@ class ApplyTest {
         assertThat(answer.warnings()).hasSize(isRisk ? 1 : 0);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            ""             | ""             | ""            | 'guard': 2000, | false
+            ""             | ""             | 'guard': 400, | ""             | false
+            'guard': 2000, | ""             | ""            | 'guard': 2000, | false
+            ""             | 'guard': 2000, | ""            | ""             | false
+            ""             | 'guard': 2000, | ""            | 'guard': 1000, | true
+            'guard': 2000, | ""             | ""            | 'guard': 1000, | true
+            """)
+    void onlyAGuardThatWasWrittenNeedsForceToBeShortened(
+            String clusterBefore, String systemBefore, String clusterAfter, String systemAfter, boolean isRisk) {
+        apply(withGuards(clusterBefore, systemBefore), true);
+
+        CommandResponse answer = apply(withGuards(clusterAfter, systemAfter), true);
+
+        assertThat(answer.warnings()).hasSize(isRisk ? 1 : 0);
+    }
+
+    private static String withGuards(String ofCluster, String ofSystem) {
+        return FILE.replace("'guard': 400,", ofCluster).replace("'alive': 'up',", ofSystem + "'alive': 'up',");
+    }
+
     private static String withCheck(String keys) {
         return FILE.replace("'driver'", "'health': [{'tcp': '127.0.0.1:81'" + keys + "}], 'driver'");
     }

@@ -38,6 +38,7 @@ import flip.membership.protocol.Witness;
 import flip.membership.witness.WitnessStatus;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.Guard;
 import flip.systems.catalog.Order;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
@@ -135,6 +136,7 @@ class StatusReportBuilderTest {
                         new SystemStatus(
                                 SystemSpec.Kind.SHARD,
                                 SystemSpec.NoQuorumPolicy.STOP,
+                                Guard.NONE,
                                 false,
                                 ImmutableSortedMap.of(
                                         "group",
@@ -146,6 +148,7 @@ class StatusReportBuilderTest {
                                                 releasing,
                                                 ImmutableSortedMap.of("10.0.0.1", here),
                                                 ImmutableSortedSet.of(),
+                                                Optional.empty(),
                                                 outage)))),
                 waitingFor,
                 0,
