@@ -28,6 +28,9 @@ public final class Remedies {
                         + " their data_dir, so that they join when you start them again.";
             case PAUSED -> "Run `flip resume` to leave maintenance mode when the work is done.";
             case ORDER_IN_FORCE -> "Undo the override when it is no longer needed.";
+            case NO_TIEBREAKER ->
+                "Add a witness or an arbiter to flip.json, and run `flip apply`. If you want no automatic failover,"
+                        + " add `\"quorum\": 2` instead.";
             case WITNESS_UNREACHED ->
                 "Repair the witness or the network to it, because until then there may be no failover if a server"
                         + " crashes. To test the witness, run `flip doctor` on the server that cannot use it.";

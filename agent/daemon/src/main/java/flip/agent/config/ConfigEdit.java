@@ -109,7 +109,9 @@ public final class ConfigEdit {
         if (servers().has(id)) {
             throw new RefusedChangeException("there is already a server " + id);
         }
-        followMajority();
+        if (votes) {
+            followMajority();
+        }
         List<HostAndPort> all = Splitter.on(',')
                 .splitToStream(address)
                 .map(ConfigEdit::hostAndPort)
@@ -160,7 +162,9 @@ public final class ConfigEdit {
             throw new RefusedChangeException("there is no server " + id + "; the servers are "
                     + servers().keySet());
         }
-        followMajority();
+        if (isVoter(servers().getAsJsonObject(id))) {
+            followMajority();
+        }
         servers().remove(id);
         JsonPrimitive name = new JsonPrimitive(id);
         for (String system : systems().keySet()) {
@@ -185,10 +189,11 @@ public final class ConfigEdit {
     }
 
     private long countVoters() {
-        JsonPrimitive no = new JsonPrimitive(false);
-        return servers().asMap().values().stream()
-                .filter(it -> !no.equals(it.getAsJsonObject().get("voter")))
-                .count();
+        return servers().asMap().values().stream().filter(ConfigEdit::isVoter).count();
+    }
+
+    private static boolean isVoter(JsonElement server) {
+        return !new JsonPrimitive(false).equals(server.getAsJsonObject().get("voter"));
     }
 
     /** Returns whether one more server should vote. */

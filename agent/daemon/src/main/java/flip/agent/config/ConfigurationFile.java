@@ -152,6 +152,7 @@ public final class ConfigurationFile {
         own.http().ifPresent(it -> it.checkPort(file, servers));
         if (clusterSpec.isPresent() && !HostSecurityCheck.isTrial(servers, own.bind())) {
             new HostSecurityCheck(file, path).checkPrograms(own.scriptsDirs());
+            Tiebreaker.check(file, clusterSpec.get().configuration());
         }
         return clusterSpec.map(DocumentDraft::first);
     }
@@ -285,6 +286,7 @@ public final class ConfigurationFile {
         file.path("key_file", FileAccess.folderOf(path)).ifPresent(safety::checkKeyFile);
         if (errors.isEmpty()) {
             safety.checkPrograms(own.scriptsDirs());
+            Tiebreaker.check(file, clusterSpec.configuration());
         }
         return new Settings(
                 self,

@@ -101,9 +101,17 @@ public record Settings(
         return fileErrors.isEmpty() ? Optional.of(clusterSpec) : Optional.empty();
     }
 
-    /** Problems with which no new cluster forms, a line each. */
+    /** Problems that open this host to attackers, a line each. No new cluster forms with them. */
     public List<String> unsafe() {
-        return warnings.stream().filter(Problem::isUnsafe).map(Problem::line).toList();
+        return warnings.stream()
+                .filter(it -> it.isUnsafe() && !Tiebreaker.isReportedBy(it))
+                .map(Problem::line)
+                .toList();
+    }
+
+    /** Returns whether {@code clusterSpec} is a pair without a tiebreaker, which is allowed only on loopback. */
+    public boolean lacksTiebreaker() {
+        return Tiebreaker.isMissing(clusterSpec.configuration()) && !isTrial();
     }
 
     /** Tells whether the whole cluster is on loopback. Nothing counts as unsafe there. */

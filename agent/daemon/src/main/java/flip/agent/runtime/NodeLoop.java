@@ -168,7 +168,7 @@ public final class NodeLoop {
                         clock,
                         services.elections(),
                         (to, packet) -> port.addresses().send(port.endpoint(), self, to, packet)));
-        world = services.stepRecorder().recorded(new AgentWorld(drivers, watch, runs, services.unsafe(settings)));
+        world = services.stepRecorder().recorded(new AgentWorld(drivers, watch, runs, services.formation(settings)));
         snapshots = new SnapshotPublisher(loop, this::capture);
     }
 
@@ -497,14 +497,13 @@ public final class NodeLoop {
         private final WatchAdapter watch;
         private final RunDispatcher runs;
 
-        /** Reasons why this server forms no new cluster. */
-        private final List<String> unsafe;
+        private final FormationCheck formation;
 
-        AgentWorld(DriverAdapter drivers, WatchAdapter watch, RunDispatcher runs, List<String> unsafe) {
+        AgentWorld(DriverAdapter drivers, WatchAdapter watch, RunDispatcher runs, FormationCheck formation) {
             this.drivers = drivers;
             this.watch = watch;
             this.runs = runs;
-            this.unsafe = unsafe;
+            this.formation = formation;
         }
 
         @Override
@@ -515,9 +514,10 @@ public final class NodeLoop {
 
         @Override
         public void persist(PersistentState persistentState, long number) {
-            if (!unsafe.isEmpty() && persistentState.isFounding()) {
+            List<String> refusals = formation.refusals(persistentState);
+            if (!refusals.isEmpty()) {
                 // A cluster forms only when every voter has written its first view.
-                ended(new NodeExit.Halted("refusing to form a new cluster: " + String.join("; ", unsafe)));
+                ended(new NodeExit.Halted("refusing to form a new cluster: " + String.join("; ", refusals)));
             } else {
                 disk.submit(number, Wire.encodeState(persistentState));
             }

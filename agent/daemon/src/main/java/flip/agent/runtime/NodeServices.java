@@ -58,8 +58,10 @@ public record NodeServices(
                 self, keys, validator, () -> inForce.get().configuration().roster(), send);
     }
 
-    /** Reasons why this server forms no new cluster: those of its file, or else a stored key. */
-    List<String> unsafe(Settings settings) {
-        return settings.unsafe().isEmpty() ? keys.unsafeForNewCluster().stream().toList() : settings.unsafe();
+    FormationCheck formation(Settings settings) {
+        List<String> unsafe = settings.unsafe().isEmpty()
+                ? keys.unsafeForNewCluster().stream().toList()
+                : settings.unsafe();
+        return new FormationCheck(unsafe, settings.lacksTiebreaker());
     }
 }

@@ -5,10 +5,13 @@ import flip.agent.api.StatusReport.ServerReport;
 import flip.agent.cli.common.DurationText;
 import flip.agent.config.HostAddress;
 import flip.agent.config.Settings;
+import flip.agent.config.Tiebreaker;
 import flip.agent.net.ListenAddress;
 import flip.agent.os.HostNameResolver;
+import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.Witness;
 import flip.systems.diagnosis.ProblemCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -85,7 +88,29 @@ final class MembersCheck {
                 .filter(problem -> problem.code() == ProblemCode.NO_ANSWER)
                 .forEach(problem -> findings.add(Finding.fail("pings", problem.message(), problem.remedy())));
         agent.flatMap(this::missingVoters).ifPresent(findings::add);
+        noFailover().ifPresent(findings::add);
         return findings;
+    }
+
+    /** Finds a cluster that needs all its voters. The check of the configuration reports a mistake in the file. */
+    private Optional<Finding> noFailover() {
+        ClusterConfig configuration = settings.clusterSpec().configuration();
+        int voters = configuration.roster().voters().size();
+        if (voters == 1
+                || voters > configuration.quorum()
+                || !configuration.witness().equals(Witness.NONE)
+                || Tiebreaker.isMissing(file.clusterSpec().configuration())) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                settings.lacksTiebreaker()
+                        ? Finding.fail("voters", Tiebreaker.MISSING, "run `flip apply` to make this file active")
+                        : Finding.warn(
+                                "voters",
+                                "nothing can fail over when a voter fails, because the quorum needs all " + voters,
+                                voters == 2
+                                        ? "for automatic failover, replace `quorum` with a witness or an arbiter"
+                                        : "for automatic failover, remove `quorum`"));
     }
 
     /** An empty data_dir leaves only the voters of the file. */

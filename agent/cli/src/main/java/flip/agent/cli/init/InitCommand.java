@@ -13,6 +13,7 @@ import flip.agent.config.ConfigurationFile;
 import flip.agent.config.HostAddress;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.SharedSecrets;
+import flip.agent.config.Tiebreaker;
 import flip.agent.config.json.Problem;
 import flip.agent.os.FileAccess;
 import flip.agent.os.FlipVersion;
@@ -419,8 +420,8 @@ public final class InitCommand implements Callable<Integer> {
                                 ? "--check: " + problem.what() + ". " + problem.remedy()
                                 : problem.what());
             }
-            // The key is good, and a file that is there now will be replaced.
-            if (problem.isUnsafe() && !problem.position().path().equals("$.key")) {
+            // The key is good, and a file that is there now will be replaced. The tiebreaker is asked for later.
+            if (problem.isUnsafe() && !problem.position().path().equals("$.key") && !Tiebreaker.isReportedBy(problem)) {
                 throw refused(problem.what() + ". " + problem.remedy());
             }
         }

@@ -131,6 +131,7 @@ public final class ImportCommand implements Callable<Integer> {
                 throw failed(NO_QUORUM + ". Add --witness " + WitnessOption.CHOICES
                         + ". Or add --arbiter NAME=IP, or --unsafe to do without a tiebreaker");
             }
+            translation.put("quorum", voters); // Without it, a pair refuses to form.
             translation.note(Rank.INFO, "--unsafe", NO_QUORUM + "; `flip recover` then has to be run by hand");
         }
         String json = translation.toJson(arbiters);

@@ -300,6 +300,14 @@ class DoctorCommandTest {
     }
 
     @Test
+    void aPairWithAWrittenQuorumIsStillToldThatNothingCanFailOver() throws IOException {
+        Finding finding = doctor(file(SCRIPTS, "{}")).about("voters");
+
+        assertThat(finding.level()).isEqualTo(Finding.Level.WARN);
+        assertThat(finding.found()).contains("nothing can fail over");
+    }
+
+    @Test
     void theRemedyIsBelowItsFindingWithin80Columns() {
         List<Finding> findings = List.of(
                 Finding.ok("script /usr/local/bin/up", "is there"),

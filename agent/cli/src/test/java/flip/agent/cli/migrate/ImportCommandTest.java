@@ -84,6 +84,7 @@ class ImportCommandTest {
         assertThat(result()).doesNotExist();
 
         assertThat(said("keepalived", ROUTER, "--unsafe")).contains("is written");
+        assertThat(result()).content().contains("\"quorum\": 2");
         assertThat(said("keepalived", ROUTER, "--unsafe")).contains("already exists");
     }
 

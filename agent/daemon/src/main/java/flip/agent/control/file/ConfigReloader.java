@@ -8,6 +8,7 @@ import flip.agent.api.Problem;
 import flip.agent.config.ReadResult;
 import flip.agent.config.RestartKeys;
 import flip.agent.config.Settings;
+import flip.agent.config.Tiebreaker;
 import flip.agent.control.change.HostValidator;
 import flip.agent.control.keys.ClusterKeys;
 import flip.agent.disk.DataDirException;
@@ -89,8 +90,15 @@ public final class ConfigReloader implements Runnable {
 
     /** Problems of the file, the keys and the programs, for the status. A changed file is read first. */
     public List<Problem> problems() {
-        List<Problem> problems = new ArrayList<>(file.problems(lastAgreed()));
+        Optional<ClusterAccess.Agreed> agreed = lastAgreed();
+        List<Problem> problems = new ArrayList<>(file.problems(agreed));
         problems.addAll(settingsProblems);
+        // The active configuration counts, because a command can add or remove a tiebreaker without any file.
+        if (agreed.map(it -> settings.inForce(it.clusterSpec()))
+                .orElse(settings)
+                .lacksTiebreaker()) {
+            problems.add(Problem.of(ProblemCode.NO_TIEBREAKER, Tiebreaker.MISSING));
+        }
         // A test alert from `flip doctor` uses the file, so it would not show that the agent sends none.
         if (file.hasOtherAlert(alert)) {
             problems.add(Problem.of(
