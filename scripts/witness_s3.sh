@@ -73,7 +73,12 @@ put)
 *) value=$2 ;;
 esac
 
-request "$value" --request PUT --header 'If-None-Match: *' --header 'Content-Type: text/plain' --data-binary "$value"
+# S3 answers 409 while another write to the same name is under way. The next try finds out who has won.
+for pause in 0.1 0.5 ''; do
+	request "$value" --request PUT --header 'If-None-Match: *' --header 'Content-Type: text/plain' --data-binary "$value"
+	if [ "$status" != 409 ] || [ -z "$pause" ]; then break; fi
+	sleep "$pause"
+done
 case $form:$status in
 put:200 | put:412) ;;
 claim:200) echo "$value" ;;

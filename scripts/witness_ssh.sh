@@ -21,6 +21,7 @@ command -v ssh >/dev/null || fail "ssh is not installed"
 # Requests that follow each other share one login, because a firewall such as `ufw limit ssh` refuses the sixth
 # connection in 30 s. Whoever can open the socket can use that login, so it lives in a directory that nobody else can enter.
 sockets=${RUNTIME_DIRECTORY:+$RUNTIME_DIRECTORY/ssh}
+[ "$(id -u)" = 0 ] || sockets=${sockets:-/tmp/flip-ssh-$(id -u)}
 sockets=${sockets:-/run/flip-ssh}
 mkdir -m 700 "$sockets" 2>/dev/null # It usually exists, and the next line checks it.
 if [ -n "$(find "$sockets" -prune -type d -user "$(id -u)" -perm 700 2>/dev/null)" ]; then

@@ -14,6 +14,7 @@ import flip.agent.control.command.CommandExecutor;
 import flip.agent.control.file.ConfigReconciler;
 import flip.agent.control.file.ConfigReloader;
 import flip.agent.control.file.LastValidFile;
+import flip.agent.control.file.StartSettings;
 import flip.agent.control.keys.ClusterKeys;
 import flip.agent.disk.AgentPaths;
 import flip.agent.disk.StateFile;
@@ -103,6 +104,7 @@ final class Agent {
     private final ProgramAllowlist allowlist;
     private final AgentShutdown agentShutdown;
     private final ProgramRunner programRunner;
+    private final WitnessTrial witnessTrial;
     private final NotifyHooks notifyHooks;
     private final AlertHook alertHook;
     private final ClusterKeys keys;
@@ -127,8 +129,8 @@ final class Agent {
         this.notifyHooks = new NotifyHooks(settings.self(), programRunner);
         NodeGateway gateway = new NodeGateway();
         this.keys = new ClusterKeys(settings, gateway);
-        HostValidator host = new HostValidator(
-                settings, allowlist, programRunner::find, new WitnessTrial(programRunner, settings.self())::failure);
+        this.witnessTrial = new WitnessTrial(programRunner, settings.self());
+        HostValidator host = new HostValidator(settings, allowlist, programRunner::find, witnessTrial::failure);
         this.commandExecutor = new CommandExecutor(config, host, gateway, keys);
         this.configReloader = commandExecutor.configReloader();
         this.adminService = new DefaultAdminService(gateway, commandExecutor, stepRecorder);
@@ -216,6 +218,7 @@ final class Agent {
                     notifyHooks,
                     plugins,
                     keys,
+                    witnessFaults(),
                     commandExecutor.validator()::received,
                     stepRecorder,
                     events,
@@ -246,6 +249,13 @@ final class Agent {
         } finally {
             agentShutdown.cancelTimers();
         }
+    }
+
+    /** Tests the witness before a new cluster relies on it. A member of a cluster starts without that delay. */
+    private List<String> witnessFaults() {
+        return StartSettings.hasHadCluster(settings.dataDir())
+                ? List.of()
+                : witnessTrial.whyUnsafe(settings.clusterSpec()).stream().toList();
     }
 
     private void notePaths() {

@@ -35,9 +35,12 @@ public record PersistentState(
 
     /** Returns whether the server accepts the first view of a cluster that replaces no other. */
     public boolean isFounding() {
-        return accepted.isFormed()
-                && !knownView.isFormed()
-                && recovery.formerClusterIds().stream().allMatch(id -> id == 0);
+        return accepted.isFormed() && !hasHadCluster();
+    }
+
+    /** Returns whether the server knows of a formed cluster, be it one that a recovery is replacing. */
+    public boolean hasHadCluster() {
+        return knownView.isFormed() || recovery.formerClusterIds().stream().anyMatch(id -> id != 0);
     }
 
     public PersistentState withPossibleHoldings(PossibleHoldings data) {

@@ -9,7 +9,7 @@ import java.util.List;
  * Decides whether this server may take part in forming a new cluster. It never stops a server of an existing cluster,
  * because that would turn a risk into an outage.
  *
- * @param unsafe what is unsafe about this server's settings, a line each
+ * @param unsafe what is unsafe about this server's settings or its witness, a line each
  * @param lacksTiebreaker whether the cluster would be a pair that cannot fail over
  */
 record FormationCheck(List<String> unsafe, boolean lacksTiebreaker) {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Services that outlast a node.
@@ -29,6 +30,7 @@ import java.util.function.Supplier;
  * @param notifyHooks takes the changes of this server's state
  * @param plugins of this host
  * @param keys of this server
+ * @param witnessFaults why no new cluster may form with the witness; empty for a server that has had a cluster
  * @param validator takes the messages about validation; must not block
  * @param stepRecorder of the node
  * @param journal keeps the failovers
@@ -45,6 +47,7 @@ public record NodeServices(
         NotifyHooks notifyHooks,
         Plugins plugins,
         KeyService keys,
+        List<String> witnessFaults,
         BiConsumer<ServerId, Message.Body> validator,
         StepRecorder stepRecorder,
         EventJournal journal,
@@ -62,6 +65,7 @@ public record NodeServices(
         List<String> unsafe = settings.unsafe().isEmpty()
                 ? keys.unsafeForNewCluster().stream().toList()
                 : settings.unsafe();
-        return new FormationCheck(unsafe, settings.lacksTiebreaker());
+        return new FormationCheck(
+                Stream.concat(unsafe.stream(), witnessFaults.stream()).toList(), settings.lacksTiebreaker());
     }
 }

@@ -5,6 +5,7 @@ import com.google.common.cache.CacheBuilder;
 import flip.agent.hooks.ProgramRunner;
 import flip.agent.hooks.StoreTrial;
 import flip.agent.host.GatewayWitness;
+import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Witness;
 import flip.membership.witness.WitnessAnswer;
@@ -13,11 +14,15 @@ import flip.systems.catalog.ClusterSpec;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Tries the witness of a configuration from this host, before that comes into force. Thread-safe. */
 public final class WitnessTrial {
     /** Longest trial. An operator waits for it, and a store that needs longer for three requests is a bad choice. */
     public static final Duration TIMEOUT = WitnessRequest.Claim.TIMEOUT;
+
+    private static final Logger log = LoggerFactory.getLogger(WitnessTrial.class);
 
     /** Stores that have just passed. An apply validates twice, and a firewall may refuse the sixth login. */
     private final Cache<Witness.Store, Boolean> passed = CacheBuilder.newBuilder()
@@ -43,9 +48,34 @@ public final class WitnessTrial {
             return Optional.empty();
         }
         StoreTrial trial = new StoreTrial(programs, it, TIMEOUT);
-        Optional<String> failure = trial.claimTwice().or(trial::readClaim);
+        Optional<String> failure = trial.claimTwice().or(trial::readClaim).or(() -> race(trial));
         if (failure.isEmpty()) {
             passed.put(it, true);
+        }
+        return failure;
+    }
+
+    /**
+     * Returns why no new cluster may form with this witness; empty if one may. A store that does not answer is no such
+     * reason, because the pair can serve without it, and the status then reports it. Blocks meanwhile.
+     */
+    public Optional<String> whyUnsafe(ClusterSpec first) {
+        ClusterConfig configuration = first.configuration();
+        if (!(configuration.witness() instanceof Witness.Store store)
+                || !configuration.roster().voters().contains(self)) {
+            return Optional.empty();
+        }
+        StoreTrial trial = new StoreTrial(programs, store, TIMEOUT);
+        return trial.claimTwice()
+                .or(() -> race(trial))
+                .filter(why -> trial.hasNamedTwoWinners())
+                .map(why -> "the witness " + why + ". Use another witness: see docs/guides/witness.md");
+    }
+
+    private static Optional<String> race(StoreTrial trial) {
+        Optional<String> failure = trial.race();
+        if (failure.isEmpty()) {
+            trial.doubt().ifPresent(why -> log.warn("the test of the witness is incomplete, because {}", why));
         }
         return failure;
     }

@@ -229,6 +229,30 @@ class WitnessStoreTest {
         }
     }
 
+    @Test
+    void aClaimIsRepeatedWhileTheBucketIsBusyWithACompetingOne() throws IOException {
+        Map<String, String> objects = new ConcurrentHashMap<>();
+        HttpServer bucket = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        bucket.createContext("/", exchange -> {
+            if (objects.putIfAbsent("/flip-1", "b.2") == null) {
+                reply(exchange, 409, "<Error><Code>ConditionalRequestConflict</Code></Error>");
+            } else {
+                serve(exchange, objects);
+            }
+        });
+        bucket.start();
+        try {
+            shipped(
+                    "witness_s3",
+                    "url=http://localhost:%d\nsecret_key=s\naccess_key=good"
+                            .formatted(bucket.getAddress().getPort()));
+
+            assertThat(claim("a.1")).isEqualTo(new WitnessAnswer.Stored(7, "b.2"));
+        } finally {
+            bucket.stop(0);
+        }
+    }
+
     /** Without a length in the header, curl's own limit does not apply. */
     @Test
     void aBucketThatAnswersWithoutEndIsCutOff() throws IOException {

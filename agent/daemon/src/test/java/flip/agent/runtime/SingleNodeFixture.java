@@ -138,6 +138,7 @@ public final class SingleNodeFixture {
                     new NotifyHooks(settings.self(), programs),
                     plugins,
                     new ClusterKeys(settings, link),
+                    List.of(),
                     (from, body) -> {},
                     stepRecorder,
                     journal,

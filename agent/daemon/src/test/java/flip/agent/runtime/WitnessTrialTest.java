@@ -7,11 +7,14 @@ import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
 import flip.agent.config.Settings;
 import flip.agent.hooks.ProgramRunner;
+import flip.agent.hooks.StoreTrial;
+import flip.systems.catalog.ClusterSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,7 +24,7 @@ class WitnessTrialTest {
          "servers": {"a": {"ip": "127.0.0.1", "port": 1}, "b": {"ip": "127.0.0.1", "port": 2}}}
         """;
 
-    private static final String CLAIM = "cd \"${0%/*}\"; [ -e \"$1\" ] || echo \"$2\" >\"$1\"; cat \"$1\"";
+    private static final String CLAIM = "cd \"${0%/*}\"; echo $2 >draft$$; ln draft$$ $1 2>/dev/null; cat $1";
 
     @TempDir
     private Path folder;
@@ -36,12 +39,13 @@ class WitnessTrialTest {
     void aStoreThatHasJustPassedIsNotAskedAgain() throws IOException {
         failure("cd \"${0%/*}\"; echo >>logins; [ $1 != get ] || exec cat $2; " + CLAIM);
 
-        assertThat(Files.readAllLines(folder.resolve("logins"))).hasSize(3);
+        assertThat(Files.readAllLines(folder.resolve("logins"))).hasSize(3 + 2 * StoreTrial.RACES);
     }
 
     @Test
     void oneSlowLoginMayUseTheTimeOfTheOthers() throws IOException {
-        assertThat(failure("cd \"${0%/*}\"; [ $1 != get ] || exec cat $2; [ -e $1 ] || sleep 5.1; " + CLAIM))
+        assertThat(failure(
+                        "cd \"${0%/*}\"; [ $1 != get ] || exec cat $2; [ -e slow ] || sleep 5.1; touch slow; " + CLAIM))
                 .isEmpty();
     }
 
@@ -56,7 +60,41 @@ class WitnessTrialTest {
         assertThat(failure("echo 'HTTP 403'; exit 1").orElseThrow()).contains("claim: HTTP 403");
     }
 
+    @Test
+    void aStoreThatTestsFirstAndWritesLaterIsRefusedForAChangeAndForANewCluster() throws IOException {
+        String program =
+                "cd \"${0%/*}\"; [ $1 != get ] || shift; [ ! -e $1 ] || exec cat $1; sleep 0.3; echo $2 | tee $1";
+
+        assertThat(failure(program).orElseThrow()).contains("both of two simultaneous claims");
+        assertThat(run(program, WitnessTrial::whyUnsafe).orElseThrow()).contains("both of two simultaneous claims");
+    }
+
+    @Test
+    void onlyTwoWinnersKeepANewClusterFromForming() throws IOException {
+        assertThat(run("echo \"$2\"", WitnessTrial::whyUnsafe)).isPresent();
+        assertThat(run("echo 'HTTP 503'; exit 1", WitnessTrial::whyUnsafe)).isEmpty();
+        assertThat(run("echo busy", WitnessTrial::whyUnsafe)).isEmpty();
+    }
+
+    @Test
+    void aRateLimitEndsTheRacesAndRefusesNothing() throws IOException {
+        String limit = "case $1 in flip-trial-*-*) echo >>refused; echo 'HTTP 429'; exit 1 ;; esac; ";
+
+        assertThat(failure("cd \"${0%/*}\"; [ $1 != get ] || exec cat $2; " + limit + CLAIM))
+                .isEmpty();
+        assertThat(Files.readAllLines(folder.resolve("refused"))).hasSize(6);
+    }
+
     private Optional<String> failure(String program) throws IOException {
+        return run(program, (trial, next) -> {
+            Optional<String> ofPreview = trial.failure(next);
+            assertThat(trial.failure(next).isPresent()).isEqualTo(ofPreview.isPresent());
+            return ofPreview;
+        });
+    }
+
+    private Optional<String> run(String program, BiFunction<WitnessTrial, ClusterSpec, Optional<String>> test)
+            throws IOException {
         Path script = Files.writeString(folder.resolve("claim"), "#!/bin/sh\n" + program + "\n");
         Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
         Path file = folder.resolve("flip.json");
@@ -64,10 +102,7 @@ class WitnessTrialTest {
                         ConfigurationFile.read(FILE, file, new LocalIdSource.Named("a"), false))
                 .settings();
         try (ProgramRunner programs = ProgramRunner.ofFile(settings, file)) {
-            WitnessTrial trial = new WitnessTrial(programs, settings.self());
-            Optional<String> ofPreview = trial.failure(settings.clusterSpec());
-            assertThat(trial.failure(settings.clusterSpec()).isPresent()).isEqualTo(ofPreview.isPresent());
-            return ofPreview;
+            return test.apply(new WitnessTrial(programs, settings.self()), settings.clusterSpec());
         }
     }
 }

@@ -48,7 +48,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Checks whether this host is ready for its configuration.",
             "Prints one line for each check, followed by what to do if something is wrong. It changes"
-                    + " nothing, except that it writes a small test object to a storage witness. Run it as the"
+                    + " nothing, except that it writes some small test objects to a storage witness. Run it as the"
                     + " agent's user, and if possible while the agent is running, because only the agent knows"
                     + " whether it can reach the other servers."
         },

@@ -12,12 +12,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/** Tries a claim and a handoff record at the store that is the witness. */
+/** Tries claims and a handoff record at the store that is the witness. */
 final class StoreCheck {
     private static final String CHECK = "witness";
 
-    /** Each of the four requests may take as long as a claim. */
-    private static final Duration TIMEOUT = WitnessRequest.Claim.TIMEOUT.multipliedBy(4);
+    /** Each of the four single requests may take as long as a claim, and so may the races together. */
+    private static final Duration TIMEOUT = WitnessRequest.Claim.TIMEOUT.multipliedBy(5);
 
     private StoreCheck() {}
 
@@ -29,10 +29,10 @@ final class StoreCheck {
             return List.of();
         }
         try (ProgramRunner programs = ProgramRunner.ofFile(settings, file)) {
-            return List.of(run(
+            return run(
                     new StoreTrial(programs, store, TIMEOUT),
                     store.program().get(0),
-                    configuration.timing().pingTimeout()));
+                    configuration.timing().pingTimeout());
         }
     }
 
@@ -47,7 +47,7 @@ final class StoreCheck {
                 .toList();
     }
 
-    private static Finding run(StoreTrial trial, String program, Duration pingTimeout) {
+    private static List<Finding> run(StoreTrial trial, String program, Duration pingTimeout) {
         return trial.claimTwice()
                 .map(reason -> Finding.fail(
                         CHECK,
@@ -60,13 +60,30 @@ final class StoreCheck {
                                 CHECK,
                                 "cannot write and read back a handoff record: " + reason,
                                 "the witness program must support `get` and `put`: see docs/guides/witness.md")))
-                .orElseGet(() -> timed(program, trial.claimTime(), pingTimeout));
+                .or(() -> trial.race()
+                        .map(reason -> Finding.fail(
+                                CHECK,
+                                reason,
+                                "upgrade the storage service, or use another witness: see docs/guides/witness.md")))
+                .map(List::of)
+                .orElseGet(() -> List.of(ofRaces(trial, program), timed(program, trial.claimTime(), pingTimeout)));
+    }
+
+    private static Finding ofRaces(StoreTrial trial, String program) {
+        return trial.doubt()
+                .map(why -> Finding.warn(
+                        CHECK,
+                        "cannot tell whether " + program + " is safe, because " + why,
+                        "run `flip doctor` again later, and look for a rate limit or a slow witness"))
+                .orElseGet(() -> Finding.ok(
+                        CHECK,
+                        "%s has named one winner in each of %d races between two claims"
+                                .formatted(program, StoreTrial.RACES)));
     }
 
     /** W2: the owner asks for the casting vote when half of its lease is left. */
     static Finding timed(String program, Duration took, Duration pingTimeout) {
-        String found = "%s accepts only the first of two competing claims, as it must, and answers in %d ms"
-                .formatted(program, took.toMillis());
+        String found = "%s answers in %d ms".formatted(program, took.toMillis());
         return took.compareTo(pingTimeout.dividedBy(2)) < 0
                 ? Finding.ok(CHECK, found)
                 : Finding.warn(

@@ -93,6 +93,16 @@ public final class StartSettings {
         }
     }
 
+    /** Returns whether the state in data_dir is that of a server which cannot form a new cluster any more. */
+    public static boolean hasHadCluster(Path dataDir) {
+        try {
+            return StateFile.peek(dataDir) instanceof StateFileContent.Payload payload
+                    && Wire.decodeState(payload.bytes()).hasHadCluster();
+        } catch (DataDirException | WireException e) {
+            return false; // The node reports this when it loads the state.
+        }
+    }
+
     private static Optional<String> documentInForce(Path dataDir) {
         try {
             if (StateFile.isPrivate(dataDir) && StateFile.peek(dataDir) instanceof StateFileContent.Payload payload) {
