@@ -49,7 +49,7 @@ class GuidesTest {
     @RegisterExtension
     private final SystemdHost arbiter = new SystemdHost();
 
-    /** Also the switch and the client. */
+    /** Also the switch, the client, and the host of the ssh witness. */
     @RegisterExtension
     private final SystemdHost router = new SystemdHost();
 
@@ -103,12 +103,11 @@ class GuidesTest {
             host.run("mkdir -p /var/lib/haproxy/dev /run/haproxy; touch /dev/log");
         }
 
-        // This test has no sshd, so it copies the file itself.
-        guide.replace("scp -rp /etc/flip root@10.0.0.2:/etc/", "")
-                .replace("systemctl enable --now flip", "true")
-                .follow("Set it up");
-        second.write("/etc/flip/flip.json", first.run("cat /etc/flip/flip.json"));
-        owners.forEach(host -> host.run("systemctl enable --now flip"));
+        router.run("ip address add 192.0.2.10/32 dev br0");
+        owners.forEach(host -> host.run("ip route add 192.0.2.10 via 10.0.0.254"));
+        SshLogins.allow(owners, router);
+
+        guide.follow("Set it up");
         awaitBalancer("web1");
         awaitHealthy();
         for (int reloads = 0; reloads < 3; reloads++) {

@@ -22,8 +22,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("long")
 class WitnessGuideTest {
     private static final String HAS_ADDRESS = "ip address | grep -F 10.0.0.50/";
-    private static final String START_SSHD = "mkdir /run/sshd; /usr/sbin/sshd";
-
     /** Refuses the sixth connection in 30 s, as {@code ufw limit ssh} does. */
     private static final String LIMIT_LOGINS = """
             nft -f - <<'EOF'
@@ -275,25 +273,8 @@ class WitnessGuideTest {
         Guide guide = Guide.prepare("witness", Map.of("web1", first, "web2", second, "nas", nas))
                 .replace("--witness ssh", "--witness " + kind);
         pair.forEach(SystemdHost::harden);
-        allowLogins();
+        SshLogins.allow(List.of(first, second, spare), nas);
         return guide;
-    }
-
-    /** Lets root log in on each server, and as ann on the NAS, with one key. Nobody is asked about a host's key. */
-    private void allowLogins() {
-        String key = nas.run("ssh-keygen -q -t ed25519 -N '' -f /run/login; cat /run/login");
-        String publicKey = nas.run("cat /run/login.pub");
-        for (SystemdHost host : List.of(first, second, spare)) {
-            host.run("mkdir -p /root/.ssh; mount -t tmpfs -o mode=700 own /root/.ssh");
-            host.write("/root/.ssh/id_ed25519", key);
-            host.write("/root/.ssh/authorized_keys", publicKey);
-            host.write("/root/.ssh/config", "StrictHostKeyChecking accept-new");
-            host.run(START_SSHD);
-        }
-        // Her file does not end with a line feed, so a careless append would spoil the new key.
-        nas.run("useradd -m -p '*' ann; su ann -c 'mkdir ~/.ssh; printf %%s \"%s\" >~/.ssh/authorized_keys'"
-                .formatted(publicKey));
-        nas.run(START_SSHD);
     }
 
     private void useAnSshAccount(Guide guide) {

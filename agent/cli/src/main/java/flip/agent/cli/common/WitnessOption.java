@@ -8,11 +8,11 @@ import java.util.List;
 
 /** The value of {@code --witness}, for the commands that write a configuration. */
 public final class WitnessOption {
-    public static final String CHOICES = "s3, ssh, dir, or gateway=IP";
+    public static final String CHOICES = "ssh, s3, dir, or gateway=IP";
 
     /** The help of the option. */
     public static final String DESCRIPTION = "The tiebreaker for a pair of servers: " + CHOICES
-            + ". With a gateway, a split brain (two servers with one address) is possible.";
+            + ". Use the gateway only if you have no third host, because it allows a split brain (two servers with one address).";
 
     /** The owner asks for the casting vote after half of this time. An answer within half a second keeps its lease. */
     public static final long STORE_PING_TIMEOUT_MILLIS = 1500;

@@ -77,10 +77,10 @@ public final class InitCommand implements Callable<Integer> {
     private static final int PAIR = 2;
     private static final String WITNESS_QUESTION = """
             Two servers need a tiebreaker. Which one can you give them?
-              s3          an S3 bucket                        prevents a split brain
               ssh         an account on any third host        prevents a split brain
+              s3          an S3 bucket                        prevents a split brain
               dir         a directory that both have mounted  prevents a split brain
-              gateway=IP  their router, and nothing else      split brain is possible
+              gateway=IP  their router, as a last resort      split brain is possible
             Or enter a small third server that only votes, as in arbiter=10.0.0.3.""";
 
     private static final Splitter WORDS = Splitter.on(CharMatcher.anyOf(" ,\t")).omitEmptyStrings();
@@ -325,7 +325,7 @@ public final class InitCommand implements Callable<Integer> {
         if (chosen instanceof Witness.Gateway gateway) {
             if (electionsOnly) {
                 throw refused("an election must never have two leaders, and a gateway witness cannot guarantee that:"
-                        + " use a storage witness (s3, ssh or dir)");
+                        + " use a storage witness (ssh, s3 or dir)");
             }
             // The gateway is checked now. Otherwise a wrong one would fail each answer to the next question.
             Optional<IpAddress> address = IpAddress.parseVirtual(gateway.address());

@@ -268,7 +268,7 @@ class InitCommandTest {
             delimiter = '|',
             value = {
                 "a=10.0.0.1 b=10.0.0.2 --address 10.0.0.50 | two servers need a tiebreaker",
-                "a=10.0.0.1 b=10.0.0.2 --witness nfs --address 10.0.0.50 | is not a kind of witness: write s3, ssh",
+                "a=10.0.0.1 b=10.0.0.2 --witness nfs --address 10.0.0.50 | is not a kind of witness: write ssh, s3",
                 "a=10.0.0.1 b=10.0.0.2 --witness gateway --address 10.0.0.50 | as in gateway=10.0.0.254",
                 "a=10.0.0.1 b=10.0.0.2 --witness gateway=10.0.0.2 --address 10.0.0.50 | cannot be the gateway",
                 "a=10.0.0.1 b=10.0.0.2 --witness gateway=10.0.0.50 --address 10.0.0.50 | a server or a"
