@@ -85,14 +85,14 @@ class GuardTest {
         crash("a");
 
         assertThat(List.of("b", "c", "d"))
-                .allSatisfy(server -> assertThat(all.testNode(server)
-                                .status()
-                                .systems()
-                                .get("ip")
-                                .groups()
-                                .get("x")
-                                .guardedFor())
-                        .contains(Given.id("a")));
+                .allSatisfy(server -> assertThat(all.testNode(server).status().systems())
+                        .hasEntrySatisfying(
+                                "ip",
+                                system -> assertThat(system.groups())
+                                        .hasEntrySatisfying(
+                                                "x",
+                                                group -> assertThat(group.guardedFor())
+                                                        .contains(Given.id("a")))));
     }
 
     @Test

@@ -1,5 +1,7 @@
 package flip.lab.check;
 
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.ImmutableSet;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServiceRole;
@@ -22,11 +24,11 @@ import java.util.TreeSet;
 public final class NoStalePrimary implements Invariant {
     /** What is known of one system in one cluster. */
     private static final class Past {
-        private Set<ServerId> lastOwners = Set.of();
+        private Set<ServerId> lastOwners = ImmutableSet.of();
         private final Set<ServerId> stale = new TreeSet<>();
 
         /** Servers that were stale when the latest view was placed. Its owners may have made further ones so. */
-        private Set<ServerId> ruledOut = Set.of();
+        private Set<ServerId> ruledOut = ImmutableSet.of();
     }
 
     private final GroundTruth truth;
@@ -60,7 +62,7 @@ public final class NoStalePrimary implements Invariant {
                 past.lastOwners.retainAll(spec.servers());
             } else {
                 past.stale.clear();
-                past.ruledOut = Set.of();
+                past.ruledOut = ImmutableSet.of();
                 past.lastOwners = owners;
             }
         }
@@ -85,7 +87,7 @@ public final class NoStalePrimary implements Invariant {
                         "I26", "the stale primary %s gets system %s: %s".formatted(server, spec.name(), view));
             }
         }
-        past.ruledOut = Set.copyOf(past.stale);
+        past.ruledOut = ImmutableSet.copyOf(past.stale);
         if (!owners.isEmpty()) {
             passedOver.removeAll(owners);
             past.stale.addAll(passedOver);
@@ -116,6 +118,6 @@ public final class NoStalePrimary implements Invariant {
     }
 
     private Past past(View view, String system) {
-        return clusters.getOrDefault(view.clusterId(), Map.of()).getOrDefault(system, new Past());
+        return clusters.getOrDefault(view.clusterId(), ImmutableMap.of()).getOrDefault(system, new Past());
     }
 }

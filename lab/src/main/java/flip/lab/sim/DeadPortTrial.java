@@ -111,8 +111,12 @@ final class DeadPortTrial {
             case 5 -> passHeartbeats(random.nextBoolean());
             case 6 -> setRouter(random.nextBoolean());
             case 7 -> passProbes(random.nextBoolean());
-            default -> setPort(host, Port.values()[random.nextInt(Port.values().length)]);
+            default -> setPort(host, pick(List.of(Port.values())));
         }
+    }
+
+    private Port pick(List<Port> ports) {
+        return ports.get(random.nextInt(ports.size()));
     }
 
     private void failOnePort() {
@@ -125,7 +129,7 @@ final class DeadPortTrial {
             pass(5000);
         }
 
-        setPort(failing, Port.values()[1 + random.nextInt(Port.values().length - 1)]);
+        setPort(failing, pick(List.of(Port.DEAD, Port.ONLY_SENDS, Port.ONLY_RECEIVES)));
         cluster.run(FAILOVER_TIME);
         require("I21", "an address is behind the dead port of " + failing.id(), STANDSTILL, isServed);
 

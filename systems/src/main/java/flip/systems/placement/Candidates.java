@@ -78,7 +78,7 @@ public final class Candidates {
     }
 
     Candidates(SystemSpec spec, View view) {
-        this(spec, view, Set.of(), (server, report) -> report);
+        this(spec, view, ImmutableSet.of(), (server, report) -> report);
     }
 
     /** Returns the report of a server. A missing route makes it avoided while another server routes better. */

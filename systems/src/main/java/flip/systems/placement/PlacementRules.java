@@ -81,7 +81,7 @@ public final class PlacementRules {
                 ? Optional.of(new StalePrimaries(spec, former, before, document, view))
                 : Optional.empty();
         candidates = new Candidates(
-                spec, view, primaries.map(StalePrimaries::stale).orElse(Set.of()), this::withoutEndedWaits);
+                spec, view, primaries.map(StalePrimaries::stale).orElse(ImmutableSet.of()), this::withoutEndedWaits);
     }
 
     /**

@@ -51,8 +51,8 @@ final class StalePrimaries {
     StalePrimaries(SystemSpec spec, ClusterSpec former, View before, ClusterSpec document, View view) {
         this.spec = spec;
         SystemSpec was = former.systems().get(spec.name());
-        Set<ServerId> owners = was == null ? Set.of() : Placement.allOwners(was, before);
-        Set<ServerId> wereStale = was == null ? Set.of() : Primaries.stale(was, before);
+        Set<ServerId> owners = was == null ? ImmutableSet.of() : Placement.allOwners(was, before);
+        Set<ServerId> wereStale = was == null ? ImmutableSet.of() : Primaries.stale(was, before);
         lastOwners = was != null && owners.isEmpty() ? Primaries.lastOwners(was, before) : owners;
         arrivals = serversThat(it -> isPrimary(health(view, it))
                 && !isPrimary(health(before, it))
@@ -79,7 +79,7 @@ final class StalePrimaries {
                 serversThat(it -> !owners.contains(it)
                         && !cleared.contains(it)
                         && (stale.contains(it) || passedOver.contains(it))),
-                Set.of());
+                ImmutableSet.of());
     }
 
     /** A move that was ordered before the server became stale says nothing about its present data. */

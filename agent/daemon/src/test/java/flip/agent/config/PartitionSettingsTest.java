@@ -7,6 +7,7 @@ import flip.agent.config.json.Problems;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.SystemSpec.NoQuorumPolicy;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -46,7 +47,8 @@ class PartitionSettingsTest {
         'driver': 'ip_driver', 'data': ['10.0.0.1'], 'type': 'replicate'                | STOP
         """)
     void anOwnerThatIsCutOffStopsUnlessNothingIsAtStake(String keys, NoQuorumPolicy policy) {
-        assertThat(read("", keys).systems().get("s").policy()).isEqualTo(policy);
+        assertThat(Objects.requireNonNull(read("", keys).systems().get("s")).policy())
+                .isEqualTo(policy);
     }
 
     @ParameterizedTest
@@ -69,7 +71,7 @@ class PartitionSettingsTest {
     void aDownScriptOfTheUserGetsTenSecondsUnlessTheFileSaysOtherwise(String clusterKeys, String keys, long millis) {
         ClusterSpec cluster = read(clusterKeys, keys);
 
-        SystemSpec system = cluster.systems().get("s");
+        SystemSpec system = Objects.requireNonNull(cluster.systems().get("s"));
 
         assertThat(system.guardTime(cluster.configuration().timing())).hasMillis(millis);
     }
