@@ -3,7 +3,7 @@ package flip.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.lab.e2e.Command;
-import flip.lab.e2e.NodeJs;
+import flip.lab.e2e.fixture.NodeJs;
 import org.junit.jupiter.api.Test;
 
 /** Runs the unit tests of clients/node, which are written for Node's own test runner. */

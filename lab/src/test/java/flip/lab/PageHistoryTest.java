@@ -3,8 +3,8 @@ package flip.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.lab.e2e.Command;
-import flip.lab.e2e.NodeJs;
 import flip.lab.e2e.Repository;
+import flip.lab.e2e.fixture.NodeJs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

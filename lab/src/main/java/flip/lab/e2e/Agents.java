@@ -66,7 +66,7 @@ public final class Agents implements AutoCloseable {
     }
 
     /** Starts one more agent on a host, in the folder of the first, with a file of its own. */
-    Daemon startBeside(String host, String name, ClusterFile with) {
+    public Daemon startBeside(String host, String name, ClusterFile with) {
         return run(host, name, launch(write(host, name, with), host));
     }
 
@@ -78,14 +78,14 @@ public final class Agents implements AutoCloseable {
     }
 
     /** Starts an agent that sees the same files as another program on its host. */
-    Daemon startInside(Daemon machine, String host, String id, Path written) {
+    public Daemon startInside(Daemon machine, String host, String id, Path written) {
         List<String> command = new ArrayList<>(List.of("nsenter", "--mount=/proc/" + machine.pid() + "/ns/mnt", "--"));
         command.addAll(launch(written, id));
         return run(host, id, command);
     }
 
     /** Runs {@code flip recover} on a host for these servers, and returns its exit code. */
-    int recover(String host, String... lost) {
+    public int recover(String host, String... lost) {
         List<String> command = new ArrayList<>();
         command.addAll(List.of(launcher.toString(), "recover", "--lost"));
         command.addAll(List.of(lost));
@@ -99,7 +99,7 @@ public final class Agents implements AutoCloseable {
     }
 
     /** Runs {@code flip release} on a host, as a service manager does, and returns its exit code. */
-    int release(String host) {
+    public int release(String host) {
         List<String> command = List.of(
                 launcher.toString(), "release", "-c", write(host, host, file).toString(), "-n", host);
         Daemon release = Daemon.start(lab.host(host), command, Map.of(), folder.resolve("release.log"));
@@ -111,7 +111,7 @@ public final class Agents implements AutoCloseable {
     }
 
     /** Runs shell commands that only affect one command of flip, and then starts that. */
-    Daemon look(String host, String shell, String command) {
+    public Daemon look(String host, String shell, String command) {
         List<String> words = List.of(
                 "unshare",
                 "--mount",

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Client that asks each address a question every few milliseconds, and notes who answers. */
 public final class Client implements AutoCloseable {
     /** Port on which the servers answer the client. */
-    static final int PORT = 7007;
+    public static final int PORT = 7007;
 
     /** The number of an address and the moment of asking. */
     static final int QUESTION_BYTES = Integer.BYTES + Long.BYTES;

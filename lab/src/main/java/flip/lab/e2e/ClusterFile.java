@@ -66,7 +66,7 @@ public final class ClusterFile {
     }
 
     /** Adds keys to a system, which is made if it is missing. Single quotes are allowed. */
-    ClusterFile with(String name, String keys) {
+    public ClusterFile with(String name, String keys) {
         JsonObject system = systems().has(name) ? system(name) : new JsonObject();
         JsonParser.parseString(keys).getAsJsonObject().asMap().forEach(system::add);
         systems().add(name, system);
@@ -158,7 +158,7 @@ public final class ClusterFile {
     }
 
     /** The policy for servers without a lease: the one that was set, or the default. */
-    String policy() {
+    public String policy() {
         JsonElement policy = system(SYSTEM).get("no_quorum_policy");
         if (policy != null) {
             return policy.getAsString();
@@ -168,7 +168,7 @@ public final class ClusterFile {
     }
 
     /** Makes the configuration so long that it travels over TCP. */
-    void padBeyondADatagram() {
+    public void padBeyondADatagram() {
         system("padding", "up", "down"); // Only programs of the user may have unknown keys.
         json.getAsJsonObject("cluster").getAsJsonObject("config").addProperty("padding", "long ".repeat(2000));
     }
@@ -190,7 +190,7 @@ public final class ClusterFile {
     }
 
     /** Writes the file for one server, with what differs from server to server. */
-    Path write(Path file, Path dataDir, Path socket) {
+    public Path write(Path file, Path dataDir, Path socket) {
         JsonObject own = json.deepCopy();
         own.addProperty("data_dir", dataDir.toString());
         JsonObject admin = own.has("admin") ? own.getAsJsonObject("admin") : new JsonObject();

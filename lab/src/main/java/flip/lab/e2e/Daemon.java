@@ -21,7 +21,7 @@ public final class Daemon {
     public static final int CONTINUE = 18;
 
     /** Also resets the signals: under nohup, a program would inherit that SIGHUP is ignored. */
-    static final List<String> NEW_SESSION = List.of("setsid", "env", "--default-signal");
+    public static final List<String> NEW_SESSION = List.of("setsid", "env", "--default-signal");
 
     private static final Duration POLL_PERIOD = Duration.ofMillis(10);
 

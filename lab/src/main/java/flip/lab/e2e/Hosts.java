@@ -14,7 +14,7 @@ public final class Hosts implements AutoCloseable {
     /** Network of the addresses that move. It is on the same segment, so ARP decides who gets packets. */
     public static final String SERVICE_NET = "192.168.0.0/24";
 
-    static final String SERVICE_NET6 = "fd00:90::/64";
+    public static final String SERVICE_NET6 = "fd00:90::/64";
 
     private static final int CLIENT = 254;
 
@@ -66,7 +66,7 @@ public final class Hosts implements AutoCloseable {
     }
 
     /** Adds a host that only watches, and that loses no packets. */
-    Host visitor(String name, int number) {
+    public Host visitor(String name, int number) {
         Host visitor = Host.create(name, NET + number, namespaces.create(name), segment);
         segment.spare(visitor);
         return visitor;

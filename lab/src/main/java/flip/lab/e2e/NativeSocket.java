@@ -30,7 +30,7 @@ public final class NativeSocket implements AutoCloseable {
     }
 
     /** Sends whole Ethernet frames on an interface. */
-    static NativeSocket ethernet(String interfaceName) {
+    public static NativeSocket ethernet(String interfaceName) {
         NativeSocket socket = new NativeSocket(Linux.AF_PACKET, Linux.SOCK_RAW, 0);
         ByteBuffer link = ByteBuffer.allocate(20).order(ByteOrder.nativeOrder()); // sockaddr_ll
         link.putShort(0, (short) Linux.AF_PACKET).putInt(4, Linux.if_nametoindex(interfaceName));
@@ -58,7 +58,7 @@ public final class NativeSocket implements AutoCloseable {
         Linux.connect(descriptor, target, target.length);
     }
 
-    void send(byte[] packet) {
+    public void send(byte[] packet) {
         Linux.send(descriptor, packet, new NativeLong(packet.length), 0);
     }
 

@@ -126,7 +126,7 @@ public record Netns(String name) {
     }
 
     /** Kills every process in here, as the power going off would. */
-    void killAll() {
+    public void killAll() {
         // A process may start another between the look and the kill: look until there is none.
         long deadline = System.nanoTime() + KILL_TIMEOUT.toNanos();
         for (List<Integer> left = processes(); !left.isEmpty(); left = processes()) {

@@ -95,7 +95,7 @@ public final class Proxies {
     }
 
     /** Returns the haproxy.cfg of a server. */
-    String configuration(String name) {
+    public String configuration(String name) {
         return HAPROXY.replace("$name", name).replace("$backend", client.ip() + ":" + BACKEND_PORT);
     }
 
@@ -126,7 +126,7 @@ public final class Proxies {
     }
 
     /** Opens new connections until one is answered by that server, and returns it. */
-    Session awaitSession(String address, String server) {
+    public Session awaitSession(String address, String server) {
         Stopwatch watch = Stopwatch.createStarted();
         while (true) {
             Session session = new Session();
@@ -145,12 +145,12 @@ public final class Proxies {
         }
     }
 
-    void awaitAnswer(String address, String server) {
+    public void awaitAnswer(String address, String server) {
         awaitSession(address, server).close();
     }
 
     /** Makes one request on a new connection. Returns the server that has answered, or why none has. */
-    String askOnce(String address, Duration timeout) {
+    public String askOnce(String address, Duration timeout) {
         try (Session session = new Session()) {
             return session.connect(address, timeout).orElseGet(session::ask);
         }
@@ -210,9 +210,9 @@ public final class Proxies {
     }
 
     /** One connection of the client. */
-    final class Session implements AutoCloseable {
-        static final String RESET = "a reset";
-        static final String SILENCE = "no answer";
+    public final class Session implements AutoCloseable {
+        public static final String RESET = "a reset";
+        public static final String SILENCE = "no answer";
 
         private static final Duration TIMEOUT = Duration.ofSeconds(15);
         private static final Pattern BALANCER = Pattern.compile("(?i)x-balancer: (\\S+)");
@@ -232,7 +232,7 @@ public final class Proxies {
         }
 
         /** Makes a request. Returns the server that has answered, {@link #RESET} or {@link #SILENCE}. */
-        String ask() {
+        public String ask() {
             try {
                 String header = request("HEAD /");
                 return BALANCER.matcher(header)
@@ -246,7 +246,7 @@ public final class Proxies {
         }
 
         /** Makes a request whose answer may take only that long. */
-        String ask(Duration timeout) throws IOException {
+        public String ask(Duration timeout) throws IOException {
             socket.setSoTimeout((int) timeout.toMillis());
             String answer = ask();
             socket.setSoTimeout((int) TIMEOUT.toMillis());

@@ -63,7 +63,7 @@ public final class Segment {
         return new Segment(namespace);
     }
 
-    Netns namespace() {
+    public Netns namespace() {
         return namespace;
     }
 
@@ -93,7 +93,7 @@ public final class Segment {
     }
 
     /** Joins the hosts by a second network, on eth1. Returns their addresses there. */
-    List<String> secondNetwork(List<Host> hosts) {
+    public List<String> secondNetwork(List<Host> hosts) {
         namespace.ip("link", "add", "name", "br1", "up", "type", "bridge");
         List<String> addresses = new ArrayList<>();
         for (Host host : hosts) {
@@ -173,7 +173,7 @@ public final class Segment {
     }
 
     /** Exempts a host from random loss. */
-    void spare(Host host) {
+    public void spare(Host host) {
         String script = "add element bridge lab spared { \"" + port(host.name()) + "\" }\n";
         Command.feed(script, nft(namespace, "-f", "-"));
     }

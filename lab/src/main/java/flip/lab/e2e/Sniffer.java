@@ -45,12 +45,12 @@ public final class Sniffer implements AutoCloseable {
         }
 
         /** Whether the frame was sent with that hardware address. */
-        boolean isFrom(String hardware) {
+        public boolean isFrom(String hardware) {
             return hex(6, 6, ":").equals(hardware);
         }
 
         /** Whether the frame is ARP, and says that the IPv4 address is at that hardware address. */
-        boolean isArpFrom(String address, String hardware) {
+        public boolean isArpFrom(String address, String hardware) {
             return bytes.length >= ETHERNET_BYTES + 28
                     && unsignedShort(12) == ARP
                     && hex(22, 6, ":").equals(hardware)
@@ -58,7 +58,7 @@ public final class Sniffer implements AutoCloseable {
         }
 
         /** Whether the frame is IPv4 from that address, or ARP from it. */
-        boolean isFromAddress(String address) {
+        public boolean isFromAddress(String address) {
             return bytes.length >= ETHERNET_BYTES + 28
                     && ((unsignedShort(12) == IPV4 && source().equals(address))
                             || (unsignedShort(12) == ARP && dotted(28).equals(address)));
@@ -70,7 +70,7 @@ public final class Sniffer implements AutoCloseable {
                     && Byte.toUnsignedInt(bytes[ETHERNET_BYTES + 9]) == VRRP;
         }
 
-        boolean isUdp() {
+        public boolean isUdp() {
             return bytes.length >= ETHERNET_BYTES + 28
                     && unsignedShort(12) == IPV4
                     && Byte.toUnsignedInt(bytes[ETHERNET_BYTES + 9]) == UDP;
@@ -199,7 +199,7 @@ public final class Sniffer implements AutoCloseable {
     }
 
     /** Waits for any frame that is wanted. */
-    Optional<Frame> awaitFrame(Predicate<Frame> wanted, Duration limit) {
+    public Optional<Frame> awaitFrame(Predicate<Frame> wanted, Duration limit) {
         long deadline = System.nanoTime() + limit.toNanos();
         while (System.nanoTime() < deadline) {
             Optional<Frame> frame = receive().filter(wanted);

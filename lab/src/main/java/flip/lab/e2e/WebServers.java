@@ -105,7 +105,7 @@ public final class WebServers {
         }
     }
 
-    void mend(Trouble trouble, String host) {
+    public void mend(Trouble trouble, String host) {
         switch (trouble) {
             case STOPPED, KILLED -> start(host);
             case HUNG -> Objects.requireNonNull(running.get(host)).signal(Daemon.CONTINUE);

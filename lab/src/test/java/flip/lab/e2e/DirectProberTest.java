@@ -3,6 +3,7 @@ package flip.lab.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import flip.lab.e2e.fixture.NeedsNamespaces;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

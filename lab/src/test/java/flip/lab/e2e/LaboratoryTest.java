@@ -2,6 +2,8 @@ package flip.lab.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flip.lab.e2e.fixture.NeedsNamespaces;
+import flip.lab.e2e.fixture.RunsAlone;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -2,7 +2,7 @@ package flip.lab.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import flip.lab.e2e.NeedsNamespaces;
+import flip.lab.e2e.fixture.NeedsNamespaces;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -2,8 +2,8 @@ package flip.lab.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import flip.lab.e2e.NeedsNamespaces;
 import flip.lab.e2e.Timings;
+import flip.lab.e2e.fixture.NeedsNamespaces;
 import java.util.SplittableRandom;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -1,0 +1,102 @@
+package flip.lab.e2e.driver;
+
+import static flip.lab.e2e.fixture.DriverFixture.ADDRESS;
+import static flip.lab.e2e.fixture.DriverFixture.GUARDED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import flip.lab.e2e.Host;
+import flip.lab.e2e.Netns;
+import flip.lab.e2e.fixture.DriverFixture;
+import flip.lab.e2e.fixture.DriverSession;
+import flip.lab.e2e.fixture.NeedsNamespaces;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Firewall tools save all rules while an address is held, and restore them at any later time. */
+@NeedsNamespaces
+class SavedRulesTest {
+    private static final Duration LEASE = Duration.ofMillis(800);
+    private static final Duration LONG = Duration.ofMinutes(1);
+    private static final String ALIVE = "alive ip %s %s".formatted(ADDRESS, GUARDED);
+
+    @AutoClose
+    private final DriverFixture fixture = new DriverFixture();
+
+    private final Netns host = fixture.host().namespace();
+    private final Path saved = fixture.folder().resolve("saved");
+    private final DriverSession driver = fixture.driver();
+
+    /** Saves the rules without the elements that expire, so that no test has to wait for that. */
+    @BeforeEach
+    void save() throws IOException {
+        acquire(driver);
+        Files.writeString(saved, fixture.rules().replaceAll("elements = .* expires .*", ""));
+    }
+
+    @Test
+    void theAddressAnswersAfterEachRestoreUntilItsLeaseEnds() {
+        host.run("nft", "flush", "ruleset");
+        for (int i = 0; i < 3; i++) {
+            restore(host);
+            assertServedAfterRenewal(driver);
+        }
+
+        long end = driver.renew("ip", LEASE);
+        assertThat(driver.ask("clock")).startsWith("ok ");
+        driver.signal(Netns.KILL);
+
+        fixture.assertNobodyIsServedAfter(end);
+    }
+
+    @Test
+    void theRulesOfAnotherDriverDoNotSilenceTheAddress() {
+        driver.hangUp();
+        assertThat(driver.exitCode()).isZero();
+        restore(host);
+
+        try (DriverSession other =
+                DriverSession.start(fixture.host(), fixture.folder().resolve("other.lock"), Map.of())) {
+            assertThat(other.next()).startsWith("hello 1 ");
+            acquire(other);
+            restore(host);
+            assertServedAfterRenewal(other);
+        }
+    }
+
+    @Test
+    void aHostWithoutTheAddressStillReachesIt() {
+        restore(fixture.lab().hosts().client().namespace());
+
+        assertServedAfterRenewal(driver);
+    }
+
+    @Test
+    void theRulesLoadBeforeTheInterfaceExists() {
+        host.run("unshare", "--net", "nft", "-f", saved.toString());
+
+        // Only recent kernels accept a hook on a missing interface.
+        assertThat(saved).content().doesNotContain(Host.INTERFACE);
+    }
+
+    private void acquire(DriverSession session) {
+        long unused = session.renew("ip", LONG);
+        assertThat(session.ask(ALIVE)).isEqualTo("ok");
+        fixture.awaitAnswer();
+    }
+
+    private void restore(Netns where) {
+        where.run("nft", "-f", saved.toString());
+    }
+
+    private void assertServedAfterRenewal(DriverSession session) {
+        long unused = session.renew("ip", LONG);
+        assertThat(session.ask("clock")).startsWith("ok ");
+        fixture.awaitAnswer();
+    }
+}

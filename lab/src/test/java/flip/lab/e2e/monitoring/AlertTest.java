@@ -1,0 +1,224 @@
+package flip.lab.e2e.monitoring;
+
+import static flip.lab.e2e.fixture.ClusterExtension.FLIP_HAS_BOTH;
+import static flip.lab.e2e.fixture.ClusterExtension.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.gson.JsonParser;
+import com.sun.net.httpserver.HttpServer;
+import flip.lab.e2e.ClusterFile;
+import flip.lab.e2e.Command;
+import flip.lab.e2e.Daemon;
+import flip.lab.e2e.Host;
+import flip.lab.e2e.Repository;
+import flip.lab.e2e.Timings;
+import flip.lab.e2e.fixture.ClusterExtension;
+import flip.lab.e2e.fixture.NeedsNamespaces;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The hook {@code alert}, with the shipped scripts. */
+@NeedsNamespaces
+class AlertTest {
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
+
+    @Test
+    void theWebhookGetsJsonAndItsSecretStaysOnTheHost(@TempDir Path folder) throws IOException {
+        List<String> bodies = new CopyOnWriteArrayList<>();
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/SECRET", exchange -> {
+            bodies.add(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
+            exchange.sendResponseHeaders(bodies.size() == 1 ? 204 : 403, -1);
+            exchange.close();
+        });
+        server.start();
+        Path conf = Files.writeString(
+                folder.resolve("conf"),
+                "url = \"http://127.0.0.1:%d/SECRET\"\nnoproxy = *\n"
+                        .formatted(server.getAddress().getPort()));
+        Files.setPosixFilePermissions(conf, PosixFilePermissions.fromString("rw-------"));
+        try {
+            assertThat(webhook("alert", conf).exitCode()).isZero();
+            assertThat(webhook("alert", conf).output()).contains("403").doesNotContain("SECRET");
+            assertThat(webhook("health", conf).output()).contains("only as the hook alert");
+        } finally {
+            server.stop(0);
+        }
+
+        assertThat(bodies).hasSize(2);
+        assertThat(JsonParser.parseString(bodies.get(0))
+                        .getAsJsonObject()
+                        .get("text")
+                        .getAsString())
+                .isEqualTo("a subject\n\nsay \"C:\\\"\n  twice\n");
+    }
+
+    private static Command.Result webhook(String event, Path conf) {
+        return Command.attempt(
+                "say \"C:\\\"\n  twice\n",
+                TIMEOUT,
+                "env",
+                "FLIP_EVENT=" + event,
+                "FLIP_SUBJECT=a subject",
+                "ALERT_CONF=" + conf,
+                Repository.root().resolve("scripts/alert_webhook.sh").toString());
+    }
+
+    @Test
+    @Tag("long")
+    void aMailServerHearsOfACrashOfADeadServiceAndOfTheRecovery() throws IOException {
+        ClusterFile file =
+                fixture.documented(Timings.TOLERANT).driver("ip_driver").policy("stop");
+        Host client = fixture.lab().hosts().client();
+        Path dead = fixture.agents().folder().resolve("dead");
+        file.with("ip", "{health: [{file: '%s', exists: false}]}".formatted(dead));
+        file.json()
+                .addProperty(
+                        "alert",
+                        "alert_mail smtp://%s flip@example.com ann@example.com bob@example.com".formatted(client.ip()));
+        Daemon mail = startMailServer(client);
+        fixture.agents().startAll();
+        fixture.awaitAllUp();
+
+        String doctor = Command.attempt(
+                        "",
+                        TIMEOUT,
+                        "ip",
+                        "netns",
+                        "exec",
+                        fixture.host("flip").namespace().name(),
+                        Repository.launcher().toString(),
+                        "doctor",
+                        "--test-alert",
+                        "-n",
+                        "flip",
+                        "-c",
+                        fixture.agents().folder().resolve("flip.json").toString())
+                .output();
+        assertThat(doctor).contains("has sent a test");
+        awaitMail(mail, "flip on flip: a test");
+
+        fixture.crash("flip1");
+        awaitMail(mail, "flip on flip: ip/192.168.0.1 moved from flip1 to flip, because flip1 is down");
+        await().untilAsserted(() -> assertThat(mail.lines())
+                .contains("To: ann@example.com, bob@example.com")
+                .anyMatch(it -> it.startsWith("SYSTEM ")));
+        fixture.bootAndStart("flip1");
+        fixture.awaitAllUp();
+
+        Files.createFile(dead);
+        awaitMail(mail, "flip on flip2: critical: address 192.168.0.1 is not served");
+        Files.delete(dead);
+        awaitMail(mail, "flip on flip2: healthy again");
+        fixture.awaitAllUp();
+
+        // The first crash leaves a run of the hook hanging on flip.
+        mail.signal(Daemon.STOP);
+        fixture.crash("flip1");
+        fixture.awaitTable(FLIP_HAS_BOTH);
+        fixture.bootAndStart("flip1");
+        fixture.awaitAllUp();
+        fixture.crash("flip1");
+        fixture.awaitTable(FLIP_HAS_BOTH);
+        assertThat(fixture.agents().agent("flip").lines(Pattern.compile("the alert could not be sent")))
+                .isEmpty();
+        fixture.awaitLogLine(Pattern.compile("the alert could not be sent, and flip will try again"), "flip");
+        fixture.awaitStatus("flip", status -> status.warnings().toString().contains("the last alert was not sent"));
+    }
+
+    @Test
+    @Tag("long")
+    @Timeout(value = 15, unit = TimeUnit.MINUTES)
+    void noAlertIsLostToASecondFaultAnAbsentRelayOrARestart() throws IOException {
+        ClusterFile file =
+                fixture.documented(Timings.TOLERANT).driver("ip_driver").policy("stop");
+        Host client = fixture.lab().hosts().client();
+        Path dead = fixture.agents().folder().resolve("dead");
+        file.with("ip", "{health: [{file: '%s', exists: false, then: avoid}]}".formatted(dead));
+        fixture.agents().startAll();
+        fixture.awaitAllUp();
+        file.json()
+                .addProperty("alert", "alert_mail smtp://%s flip@example.com ann@example.com".formatted(client.ip()));
+        fixture.agents().reload("flip", file);
+
+        // The relay is away for longer than the three tries of 1.0.0 took.
+        fixture.crash("flip1");
+        await().atMost(Duration.ofMinutes(2))
+                .until(() -> fixture.agents()
+                                .agent("flip")
+                                .lines(Pattern.compile("the alert could not be sent"))
+                                .size()
+                        >= 4);
+        Daemon mail = startMailServer(client);
+        await().atMost(Duration.ofMinutes(2)).until(() -> subjects(mail).size() == 1);
+        assertThat(subjects(mail).get(0)).contains("flip on flip: degraded: flip1 is down", "moved from flip1 to flip");
+
+        Files.createFile(dead);
+        awaitMail(mail, "flip on flip: degraded: flip is deprioritized");
+
+        fixture.agents().agent("flip").signal(Daemon.TERM);
+        assertThat(fixture.agents().agent("flip").awaitEnd(TIMEOUT)).isTrue();
+        Files.delete(dead);
+        fixture.bootAndStart("flip1");
+        fixture.agents().start("flip");
+        await().atMost(Duration.ofMinutes(2))
+                .untilAsserted(() ->
+                        assertThat(subjects(mail)).hasSize(3).last().asString().endsWith("healthy again"));
+    }
+
+    @Test
+    void aPasswordInTheQueryOfACheckIsRepeatedNowhere() {
+        ClusterFile file = fixture.documented(Timings.TOLERANT);
+        file.with("ip", "{health: [{http: 'http://127.0.0.1:1/ok?password=SECRET', fall: 1}]}");
+        fixture.agents().startAll();
+        fixture.awaitProblem("flip2", "http http://127.0.0.1:1/ok: ");
+
+        // The status shows a failure as soon as a server reports it, but the event waits until the cluster has agreed.
+        String events = await().atMost(TIMEOUT)
+                .until(
+                        () -> fixture.ask("flip2", "events", "--details", "--json"),
+                        it -> it.contains("127.0.0.1:1/ok"));
+        assertThat(events).doesNotContain("SECRET");
+        fixture.awaitStatus("flip", status -> !status.json().toString().contains("SECRET"));
+        assertThat(fixture.agents().agent("flip").lines()).noneMatch(it -> it.contains("SECRET"));
+    }
+
+    private Daemon startMailServer(Host host) {
+        return Daemon.start(
+                host,
+                List.of("/usr/bin/python3", "-u", "-m", "aiosmtpd", "--nosetuid", "--listen", host.ip() + ":25"),
+                Map.of(),
+                fixture.agents().folder().resolve("mail.log"));
+    }
+
+    /** The subjects of the mails from the server flip. */
+    private static List<String> subjects(Daemon server) {
+        return server.lines().stream()
+                .filter(it -> it.startsWith("Subject: flip on flip: "))
+                .toList();
+    }
+
+    private static void awaitMail(Daemon server, String subject) {
+        assertThat(server.awaitLine(Pattern.compile("Subject: " + Pattern.quote(subject)), TIMEOUT))
+                .as("%s in %s", subject, server.lines())
+                .isTrue();
+    }
+}

@@ -1,0 +1,183 @@
+package flip.lab.e2e.operations;
+
+import static flip.lab.e2e.fixture.ClusterExtension.ALL_UP;
+import static flip.lab.e2e.fixture.ClusterExtension.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import flip.lab.e2e.ClusterFile;
+import flip.lab.e2e.Daemon;
+import flip.lab.e2e.Host;
+import flip.lab.e2e.Repository;
+import flip.lab.e2e.Timings;
+import flip.lab.e2e.fixture.ClusterExtension;
+import flip.lab.e2e.fixture.FlipJar;
+import flip.lab.e2e.fixture.NeedsNamespaces;
+import flip.mutant.Mutant;
+import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Upgrade of a running cluster, server by server, and back. The later version adds something to each part that may
+ * grow: headers, pings, kinds of messages, reasons of votes, views, and the state file. It also has another rule of
+ * health: it ignores penalties.
+ */
+@NeedsNamespaces
+class UpgradeTest {
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
+
+    @ParameterizedTest
+    @ValueSource(strings = {"scripts", "driver"})
+    void onlyAddressesOfTheRestartedServerMove(String tools) throws IOException {
+        ClusterFile file = fixture.documented(Timings.TOLERANT).policy("stop");
+        if (tools.equals("driver")) {
+            file.driver("ip_driver");
+        }
+        Path now = Repository.root().resolve("agent/target/flip.jar");
+        Path later = laterVersion(now, fixture.agents().folder());
+        fixture.agents().startAll();
+        fixture.awaitAllUp();
+        long begun = System.nanoTime();
+
+        for (Path version : List.of(later, now)) {
+            for (String server : List.of("flip2", "flip", "flip1")) {
+                restart(server, version);
+                awaitVersion(server, FlipJar.version(version));
+            }
+        }
+
+        fixture.assertNeverOnTwoSince(begun);
+    }
+
+    @Test
+    void allVersionsObeyTheRuleOfHealthOfTheProposer() throws IOException {
+        fixture.documented(Timings.TOLERANT)
+                .policy("stop")
+                .with("ip", "{'health': [{'interface': 'up0', 'penalty': 5, 'interval': '200 ms'}]}");
+        Path later = laterVersion(
+                Repository.root().resolve("agent/target/flip.jar"),
+                fixture.agents().folder());
+        for (String server : List.of("flip", "flip1")) {
+            fixture.host(server)
+                    .namespace()
+                    .run("sh", "-c", "ip link add up0 up type veth peer name up1 && ip link set up1 up");
+        }
+        fixture.agents().startAll();
+        fixture.awaitAllUp();
+        long begun = System.nanoTime();
+        // The first voter by id proposes.
+        restart("flip", later);
+
+        fixture.host("flip1").namespace().run("ip", "link", "set", "up1", "down");
+        fixture.awaitProblem("flip2", "flip1 is deprioritized");
+        fixture.assertNothingMovesFor(Duration.ofSeconds(2));
+        fixture.awaitTable(ALL_UP);
+
+        fixture.host("flip")
+                .namespace()
+                .run(
+                        "nft",
+                        "add table inet cut; add chain inet cut in { type filter hook input priority 0; policy drop; }");
+        fixture.awaitStatus("flip2", status -> status.stateOf("flip").equals("down"));
+        fixture.awaitAnswer(ClusterExtension.SECOND, "flip1");
+        fixture.host("flip").namespace().run("nft", "delete table inet cut");
+
+        // This version has proposed the return, and it counts the penalty.
+        fixture.awaitTable(ClusterExtension.FLIP_HAS_BOTH);
+        fixture.assertNeverOnTwoSince(begun);
+    }
+
+    private void restart(String server, Path version) {
+        long asked = System.nanoTime();
+        int earlier = departures(server);
+        Daemon before = fixture.agents().agent(server);
+        before.signal(Daemon.TERM);
+        assertThat(before.awaitEnd(TIMEOUT)).isTrue();
+        fixture.agents().startAfter(server, "export FLIP_JAR=" + version);
+        fixture.awaitAllUp();
+
+        assertThat(departures(server)).as("a handover, not a timeout").isGreaterThan(earlier);
+        for (Map.Entry<String, String> each : ALL_UP.entrySet()) {
+            if (!each.getValue().equals(server)) {
+                assertThat(fixture.lab().timeline().since(asked))
+                        .noneMatch(change -> change.address().equals(each.getKey()));
+            }
+        }
+    }
+
+    /** Waits until each server knows the version of this one, and finds no problem. */
+    private void awaitVersion(String server, String version) {
+        for (Host each : fixture.lab().hosts().servers()) {
+            fixture.awaitStatus(
+                    each.name(),
+                    status -> status.versionOf(server).equals(version)
+                            && status.problems().isEmpty());
+        }
+    }
+
+    /** Number of lines that the other servers have logged on a graceful stop of this one. */
+    private int departures(String server) {
+        Pattern leaves = Pattern.compile(server + " has left the cluster$");
+        return fixture.lab().hosts().others(fixture.host(server)).stream()
+                .mapToInt(other ->
+                        fixture.agents().agent(other.name()).lines(leaves).size())
+                .sum();
+    }
+
+    private static Path laterVersion(Path jar, Path folder) throws IOException {
+        Path classes = Files.createDirectory(folder.resolve("later"));
+        String wire = "flip.membership.wire.";
+        Mutant.of(wire + "HeaderCodec", "message.part(out);", "out.fixed(42); message.part(out);")
+                .and(wire + "HeaderCodec", "| bits(header.flags())", "| bits(header.flags()) | 1 << 20")
+                .and(
+                        wire + "MessageCodec",
+                        "if (body instanceof Message.Ack ack) {",
+                        "if (body instanceof Message.Ping) { out.fixed(42); }"
+                                + " else if (body instanceof Message.Ack ack) {")
+                .and(wire + "ChangeCodec", "REASONS.indexOf(opposed.reason())", "99")
+                .and(
+                        wire + "PersistentStateCodec",
+                        "out.flag(!persistentState.recovery().isNone());",
+                        "later(out, persistentState); out.fixed(42); }"
+                                + " private static void later("
+                                + "WireWriter out, PersistentState persistentState) {"
+                                + " out.flag(!persistentState.recovery().isNone());")
+                .and(
+                        "flip.membership.Prober",
+                        "void ping(Moment now, Member member, Effects effects) {",
+                        "void ping(Moment now, Member member, Effects effects) {"
+                                + " effects.send(member.id(), new Message.Unknown(99));")
+                .and(
+                        "flip.membership.ViewBuilder",
+                        "base.extensions()",
+                        "new ViewExtensions(1, ImmutableSortedMap.of(99L, ImmutableList.of((byte) base.epoch())))")
+                .and(
+                        "flip.systems.placement.PlacementRules",
+                        "if (isSurelyBetter(first, owner))",
+                        "if (isSurelyBetter(first, owner) && candidates.health(owner).penalty() == 0)")
+                .compile(classes);
+        Path later = FlipJar.copy(jar, folder.resolve("later.jar"), "1.99.0");
+        try (FileSystem inside = FileSystems.newFileSystem(later);
+                Stream<Path> files = Files.walk(classes)) {
+            for (Path file :
+                    files.filter(each -> each.toString().endsWith(".class")).toList()) {
+                Files.copy(
+                        file, inside.getPath(classes.relativize(file).toString()), StandardCopyOption.REPLACE_EXISTING);
+            }
+        }
+        return later;
+    }
+}
