@@ -72,17 +72,19 @@ class PackageDependenciesTest {
             driver      -> process script disk api telemetry kernel helper.io helper.driver helper.jobs
             plugins     -> api telemetry
             host        -> address api driver script config telemetry kernel helper.net
-            hooks       -> script plugins config api net telemetry disk
+            hooks       -> script plugins config api telemetry
+            alert       -> hooks api config disk telemetry
+            witness     -> hooks api config net kernel helper.net
             health      -> hooks driver script process helper.https
             telemetry   -> api config
             election    -> api config disk telemetry
-            runtime     -> election helper.jobs
+            runtime     -> election witness helper.jobs
             runtime     -> host api config disk driver dump health hooks net plugins script telemetry
             metrics     -> api net
-            control.change  -> runtime api config net script telemetry
+            control.change  -> runtime api config net script telemetry witness
             control.keys    -> control.change runtime api config config.json disk net telemetry
             control.file    -> control.change control.keys runtime api config disk script telemetry
-            control.status  -> runtime api config driver net
+            control.status  -> runtime api config driver net witness
             control.command -> control.change control.keys control.file control.status
             control.command -> runtime api config config.json disk telemetry
             control         -> control.command control.status runtime api driver dump metrics telemetry
@@ -93,13 +95,20 @@ class PackageDependenciesTest {
     private static final String CLI_TABLE = """
             cli.common  -> api config
             cli.demo    -> cli.common cli.init api config dump kernel net
-            cli.doctor  -> cli.common control.file api config config.json health hooks host net script address kernel helper.driver helper.jobs
+            cli.doctor  -> cli.common control.file api config config.json health hooks net script address kernel helper.driver helper.jobs
+            cli.doctor  -> alert witness plugins
             cli.elect   -> process cli.common api config driver kernel helper.io helper.jobs
             cli.init    -> cli.common config config.json
             cli.migrate -> cli.common config address config.json dump
             cli.cluster -> cli.common control.keys api config config.json script
+            cli.agent   -> cli.common api config disk net
+            cli.status  -> cli.common api config
+            cli.events  -> cli.common api config config.json
+            cli.release -> cli.common config disk driver script
+            cli.help    -> cli.common config.json
+            cli.debug   -> cli.common api config dump
             cli         -> cli.common cli.demo cli.doctor cli.elect cli.init cli.migrate cli.cluster
-            cli         -> api config config.json disk driver dump net plugins script telemetry
+            cli         -> cli.agent cli.status cli.events cli.release cli.help cli.debug config telemetry
             """;
 
     /** Each may also use the core. */

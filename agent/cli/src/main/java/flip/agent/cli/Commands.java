@@ -3,17 +3,31 @@ package flip.agent.cli;
 import static java.util.Comparator.comparingInt;
 
 import com.google.common.collect.ImmutableListMultimap;
+import flip.agent.cli.agent.AgentCommand;
+import flip.agent.cli.agent.AgentRunner;
 import flip.agent.cli.cluster.OrderCommands;
+import flip.agent.cli.cluster.RecoverCommand;
+import flip.agent.cli.cluster.TokenCommand;
 import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.cli.common.PrintableWriter;
 import flip.agent.cli.common.Terminal;
 import flip.agent.cli.common.TextColors;
+import flip.agent.cli.debug.DebugCommand;
 import flip.agent.cli.demo.DemoCommand;
 import flip.agent.cli.doctor.DoctorCommand;
+import flip.agent.cli.doctor.ValidateCommand;
 import flip.agent.cli.elect.ElectCommand;
+import flip.agent.cli.events.EventsCommand;
+import flip.agent.cli.events.WhyCommand;
+import flip.agent.cli.help.HelpCommand;
+import flip.agent.cli.help.ManualCommand;
+import flip.agent.cli.help.UsageError;
 import flip.agent.cli.init.InitCommand;
 import flip.agent.cli.migrate.ImportCommand;
+import flip.agent.cli.release.ReleaseCommand;
+import flip.agent.cli.status.PlanCommand;
+import flip.agent.cli.status.StatusCommand;
 import flip.agent.config.DefaultPaths;
 import flip.agent.os.FlipVersion;
 import flip.agent.os.TextSanitizer;
@@ -21,14 +35,12 @@ import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import picocli.CommandLine;
@@ -91,13 +103,6 @@ public final class Commands implements Runnable {
     private CommandSpec spec = CommandSpec.create();
 
     private Commands() {}
-
-    /** Starts an agent. It keeps the commands independent of the daemon's wiring. */
-    @FunctionalInterface
-    public interface AgentRunner {
-        /** Runs an agent to its end, and returns the exit code. */
-        int run(Path config, Optional<String> id);
-    }
 
     /** Runs one command on the standard streams, and returns the exit code. */
     public static int run(String[] arguments, AgentRunner agents) {

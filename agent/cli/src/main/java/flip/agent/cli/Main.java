@@ -1,6 +1,8 @@
 package flip.agent.cli;
 
 import flip.agent.AgentMain;
+import flip.agent.cli.agent.AgentArguments;
+import flip.agent.cli.status.StatusTable;
 import flip.agent.os.TextSanitizer;
 import flip.agent.telemetry.Logging;
 import java.nio.file.Path;

@@ -3,6 +3,7 @@ package flip.agent.cli;
 import static java.util.stream.Collectors.joining;
 
 import flip.agent.cli.common.AdminClient;
+import flip.agent.cli.help.ManPage;
 import flip.agent.reference.Markdown;
 import java.io.PrintWriter;
 import java.io.Writer;

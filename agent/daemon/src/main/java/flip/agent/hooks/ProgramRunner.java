@@ -106,7 +106,7 @@ public final class ProgramRunner implements AutoCloseable {
      * @param input standard input of the program
      * @param sink takes each line that the program prints
      */
-    CompletableFuture<RunOutcome> run(
+    public CompletableFuture<RunOutcome> run(
             Program program, List<String> arguments, String input, Duration limit, Consumer<String> sink) {
         ScriptRun run = inRootFolder(program, arguments, Map.of(), input, limit);
         return submit(() -> whyNotOffered(program), run, sink);
@@ -116,7 +116,7 @@ public final class ProgramRunner implements AutoCloseable {
      * Runs a program of this server's own keys, in the root folder. The allowlist does not apply, because no other
      * server can name that program.
      */
-    CompletableFuture<RunOutcome> runOwn(
+    public CompletableFuture<RunOutcome> runOwn(
             Program program, Map<String, String> environment, String input, Duration limit) {
         return submit(Optional::empty, inRootFolder(program, List.of(), environment, input, limit), line -> {});
     }

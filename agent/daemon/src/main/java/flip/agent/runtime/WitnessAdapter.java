@@ -2,9 +2,9 @@ package flip.agent.runtime;
 
 import com.google.common.base.Suppliers;
 import flip.agent.config.Settings;
-import flip.agent.hooks.WitnessStore;
-import flip.agent.host.GatewayWitness;
 import flip.agent.os.Threads;
+import flip.agent.witness.GatewayWitness;
+import flip.agent.witness.WitnessStore;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;

@@ -23,6 +23,7 @@ import flip.agent.script.ProgramAllowlist;
 import flip.agent.script.ScriptResolver;
 import flip.agent.script.ScriptRunner;
 import flip.agent.telemetry.EventJournal;
+import flip.agent.witness.WitnessTrial;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ClusterSpecCache;

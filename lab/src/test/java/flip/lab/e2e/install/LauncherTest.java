@@ -133,7 +133,7 @@ class LauncherTest {
     @Test
     void theClassListCoversTheAgentAndTheCommands() throws IOException {
         assertThat(Files.readAllLines(LAUNCHER.resolveSibling("../agent/target/flip.classlist")))
-                .contains("flip/agent/Agent", "flip/agent/cli/StatusTable")
+                .contains("flip/agent/Agent", "flip/agent/cli/status/StatusTable")
                 .anyMatch(name -> name.endsWith("/NodeExit$Left"));
     }
 

@@ -2,7 +2,7 @@ package flip.agent.cli.doctor;
 
 import flip.agent.api.StatusReport;
 import flip.agent.config.Settings;
-import flip.agent.host.GatewayWitness;
+import flip.agent.witness.GatewayWitness;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Witness;
 import flip.membership.witness.WitnessAnswer;

@@ -3,7 +3,7 @@ package flip.agent.cli.doctor;
 import flip.agent.api.StatusReport;
 import flip.agent.config.Settings;
 import flip.agent.hooks.ProgramRunner;
-import flip.agent.hooks.StoreTrial;
+import flip.agent.witness.StoreTrial;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Witness;
 import flip.membership.witness.WitnessRequest;

@@ -1,4 +1,4 @@
-/** Checks of a host, before and while an agent runs there. */
+/** Checks of a host and its configuration file, before and while an agent runs there. */
 @NullMarked
 package flip.agent.cli.doctor;
 

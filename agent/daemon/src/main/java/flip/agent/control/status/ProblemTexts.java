@@ -12,6 +12,7 @@ import flip.agent.api.Resource;
 import flip.agent.config.Guarantees;
 import flip.agent.control.status.StatusReportBuilder.AgentPart;
 import flip.agent.os.ShellQuoting;
+import flip.agent.witness.WitnessTexts;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.ServerId;

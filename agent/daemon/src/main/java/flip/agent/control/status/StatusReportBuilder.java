@@ -29,6 +29,7 @@ import flip.agent.api.StatusReport.SystemReport;
 import flip.agent.net.NetworkPaths;
 import flip.agent.os.IpAddress;
 import flip.agent.runtime.NodeSnapshot;
+import flip.agent.witness.WitnessTexts;
 import flip.membership.StaleState;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Header;

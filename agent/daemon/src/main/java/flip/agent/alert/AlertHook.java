@@ -1,0 +1,228 @@
+package flip.agent.alert;
+
+import com.google.common.collect.Lists;
+import flip.agent.api.AgentUnavailableException;
+import flip.agent.api.Assessment;
+import flip.agent.api.EventCode;
+import flip.agent.api.Failover;
+import flip.agent.api.Problem;
+import flip.agent.api.StatusReport;
+import flip.agent.config.Settings;
+import flip.agent.hooks.ProgramRunner;
+import flip.agent.os.TextSanitizer;
+import flip.agent.os.Threads;
+import flip.agent.telemetry.Events;
+import flip.membership.protocol.Moment;
+import flip.membership.protocol.ServerId;
+import flip.systems.catalog.Program;
+import flip.systems.diagnosis.Alert;
+import flip.systems.diagnosis.AlertPolicy;
+import flip.systems.diagnosis.ProblemCode;
+import flip.systems.event.RunOutcome;
+import flip.systems.reconciler.ScriptEnvironment;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the hook {@code alert} when {@link AlertPolicy} says so. It only reads the status, on a thread of its own, so it
+ * needs no quorum and nothing waits for it. All fields that are not volatile belong to that thread.
+ */
+public final class AlertHook implements AutoCloseable {
+    private static final String EVENT = "alert";
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Logger log = LoggerFactory.getLogger("flip.alert");
+
+    private final ServerId self;
+    private final ProgramRunner programs;
+    private final Supplier<Assessment> state;
+    private final Supplier<List<Failover>> failovers;
+    private final Function<StatusReport, String> statusText;
+    private final AlertMemoryFile memoryFile;
+    private final ScheduledExecutorService executor = Threads.scheduler("flip-alert");
+    private volatile Program program;
+    private volatile List<Problem> problems = List.of();
+
+    /** Empty while no hook is configured. */
+    private Optional<AlertPolicy> policy = Optional.empty();
+
+    /** The hook with which the policy was last checked. */
+    private Program lastProgram = Program.NONE;
+
+    private Instant toldAt = Instant.EPOCH;
+
+    /** Subject of the first try that has failed since the last success. */
+    private Optional<String> undelivered = Optional.empty();
+
+    /**
+     * Makes a hook that waits for {@link #start}.
+     *
+     * @param state throws {@link AgentUnavailableException} while the agent has no node
+     * @param failovers those of the journal
+     * @param statusText makes the text of {@code flip status}
+     */
+    public AlertHook(
+            Settings settings,
+            ProgramRunner programs,
+            Supplier<Assessment> state,
+            Supplier<List<Failover>> failovers,
+            Function<StatusReport, String> statusText) {
+        this.self = settings.self();
+        this.program = settings.alert();
+        this.programs = programs;
+        this.state = state;
+        this.failovers = failovers;
+        this.statusText = statusText;
+        memoryFile = new AlertMemoryFile(settings.dataDir());
+    }
+
+    /** Begins to watch the status. */
+    public void start() {
+        schedule(Duration.ZERO, this::poll);
+    }
+
+    /** Uses another hook from now on. An alert that the former one could not send is tried again at once. */
+    public void setProgram(Program next) {
+        program = next;
+    }
+
+    /** The failure of the last run, if it has failed. */
+    public List<Problem> problems() {
+        return problems;
+    }
+
+    private void poll() {
+        schedule(
+                AlertPolicy.CHECK_PERIOD, this::poll); // Before the check, so that a bug in it does not end all alerts.
+        Program hook = program;
+        if (!hook.isPresent()) {
+            policy = Optional.empty();
+            problems = List.of();
+            undelivered = Optional.empty();
+            return;
+        }
+        AlertPolicy current = policy.orElseGet(this::newPolicy);
+        policy = Optional.of(current);
+        if (!hook.equals(lastProgram)) {
+            current.retryNow();
+            lastProgram = hook;
+        }
+        try {
+            Assessment now = state.get();
+            if (!now.report().isLeaving()) {
+                List<Failover> journal = failovers.get();
+                current.check(now(), now.diagnosis(), moves(journal))
+                        .ifPresent(it -> send(current, hook, it, now, journal));
+            }
+        } catch (AgentUnavailableException e) {
+            log.debug("the status is read again: {}", e.getMessage());
+        }
+        memoryFile.update(new AlertMemoryFile.Stored(current.memory(), toldAt));
+    }
+
+    private AlertPolicy newPolicy() {
+        AlertMemoryFile.Stored stored = memoryFile.read();
+        toldAt = stored.toldAt();
+        return new AlertPolicy(
+                self, now(), stored.memory(), Duration.between(toldAt, Instant.now()), moves(failovers.get()));
+    }
+
+    private static List<AlertPolicy.Move> moves(List<Failover> journal) {
+        return journal.stream()
+                .filter(it -> it.endedAt() != null)
+                .map(it -> new AlertPolicy.Move(
+                        it.id(),
+                        it.cause(),
+                        Lists.transform(it.from(), ServerId::new),
+                        Lists.transform(it.to(), ServerId::new)))
+                .toList();
+    }
+
+    private void send(AlertPolicy sender, Program hook, Alert alert, Assessment now, List<Failover> journal) {
+        String subject;
+        String text;
+        try {
+            subject = AlertSubject.of(alert, now, journal);
+            text = undelivered
+                            .map(it -> "This alert is late, because an earlier one could not be sent: " + it
+                                    + "\nThe warning about that below has ended with this alert.\n\n")
+                            .orElse("")
+                    + statusText.apply(now.report());
+        } catch (RuntimeException e) { // The policy would wait for the end of this alert for ever.
+            sender.failed(now());
+            throw e;
+        }
+        Threads.reportIfFails(run(programs, self, hook, subject, text)
+                .thenAccept(outcome -> schedule(Duration.ZERO, () -> ended(sender, alert, subject, outcome))));
+    }
+
+    private void ended(AlertPolicy sender, Alert alert, String subject, RunOutcome outcome) {
+        if (outcome instanceof RunOutcome.Succeeded) {
+            log.info("the alert was sent: {}", subject);
+            sender.delivered(now());
+            problems = List.of();
+            undelivered = Optional.empty();
+            toldAt = alert.news() == Alert.News.NONE ? toldAt : Instant.now();
+            memoryFile.update(new AlertMemoryFile.Stored(sender.memory(), toldAt));
+            return;
+        }
+        Duration pause = sender.failed(now());
+        undelivered = undelivered.or(() -> Optional.of(subject));
+        problems = List.of(Problem.of(ProblemCode.ALERT_FAILED, "the last alert was not sent: " + outcome.reason()));
+        Events.of(EventCode.ALERT_FAILED)
+                .with("reason", outcome.reason())
+                .publish(
+                        "the alert could not be sent, and flip will try again in {} s: {}",
+                        pause.toSeconds(),
+                        outcome.reason());
+    }
+
+    private static Moment now() {
+        return new Moment(System.nanoTime());
+    }
+
+    /**
+     * Runs a hook once.
+     *
+     * @param subject one line, which the hook finds in {@code FLIP_SUBJECT}
+     * @param text its standard input
+     */
+    public static CompletableFuture<RunOutcome> run(
+            ProgramRunner programs, ServerId self, Program hook, String subject, String text) {
+        Map<String, String> variables = Map.of(
+                ScriptEnvironment.EVENT,
+                EVENT,
+                "FLIP_SERVER",
+                self.value(),
+                "FLIP_SUBJECT",
+                TextSanitizer.printable(subject));
+        return programs.runOwn(hook, variables, text, TIMEOUT);
+    }
+
+    /** Has a shipped hook check its arguments, its file of options and curl, without sending anything. */
+    public static CompletableFuture<RunOutcome> dryRun(ProgramRunner programs, Program hook) {
+        Map<String, String> variables = Map.of(ScriptEnvironment.EVENT, EVENT, "FLIP_SUBJECT", "", "FLIP_DRY_RUN", "1");
+        return programs.runOwn(hook, variables, "", TIMEOUT);
+    }
+
+    private synchronized void schedule(Duration delay, Runnable task) {
+        if (!executor.isShutdown()) {
+            Future<?> unused = executor.schedule(task, delay.toMillis(), TimeUnit.MILLISECONDS);
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        executor.shutdownNow();
+    }
+}
