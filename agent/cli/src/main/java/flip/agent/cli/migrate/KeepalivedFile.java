@@ -21,7 +21,6 @@ final class KeepalivedFile {
     private static final int SMTP_PORT = 25;
     private static final long MIN_INTERVAL_MILLIS = 10;
     private static final long MIN_TIMEOUT_MILLIS = 150;
-    private static final long MIN_GUARD_MILLIS = 50;
 
     private final List<Path> paths;
     private final HostFiles files;
@@ -237,10 +236,15 @@ final class KeepalivedFile {
                         it -> it.last("advert_int").flatMap(this::advertMillis).orElse(1000L))
                 .min()
                 .orElseThrow();
-        // keepalived gives up on a master after three adverts (RFC 5798, 6.1). advert_int 1 gives the profile vm.
-        to.put("gossip_interval", Math.max(MIN_INTERVAL_MILLIS, advert / 2));
-        to.put("ping_timeout", Math.max(MIN_TIMEOUT_MILLIS, 3 * advert));
-        to.put("guard", Math.max(MIN_GUARD_MILLIS, 3 * advert / 8));
+        // keepalived gives up on a master after three adverts (RFC 5798, 6.1), and so does the profile vm for
+        // advert_int 1.
+        // No guard is written, because it would replace the default guard of a "down" script that the user adds later.
+        if (advert == 1000) {
+            to.put("profile", "vm");
+        } else {
+            to.put("gossip_interval", Math.max(MIN_INTERVAL_MILLIS, advert / 2));
+            to.put("ping_timeout", Math.max(MIN_TIMEOUT_MILLIS, 3 * advert));
+        }
     }
 
     static boolean isNumber(Directive line) {

@@ -63,6 +63,9 @@ final class Translation {
         if (witness instanceof Witness.Gateway) {
             note(Rank.INFO, "--witness", WitnessOption.advice(witness));
         }
+        if (keys.containsKey("profile")) {
+            return; // It suits a witness as it is.
+        }
         long interval = keys.get("gossip_interval") instanceof Long written ? written : DEFAULT_INTERVAL_MILLIS;
         long timeout = keys.get("ping_timeout") instanceof Long written
                 ? written

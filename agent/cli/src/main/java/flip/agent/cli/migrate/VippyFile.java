@@ -71,11 +71,7 @@ final class VippyFile {
             case "version" -> to.put(key, Translation.number(key, value.getAsString()));
             case "mature" -> to.put(key, Translation.millis(value.getAsString()));
             case "interval" -> to.put("gossip_interval", Translation.millis(value.getAsString()));
-            case "stale" -> {
-                long stale = Translation.millis(value.getAsString());
-                to.put("ping_timeout", stale);
-                to.put("guard", Math.max(375, stale / 25));
-            }
+            case "stale" -> to.put("ping_timeout", Translation.millis(value.getAsString()));
             case "nodes" -> items(value).forEach(it -> to.servers().put(it.getAsString(), it.getAsString()));
             case "logging" -> to.put("log", log(value.getAsJsonObject(), to));
             case "vips", "notify" -> {} // They need the files of all nodes.

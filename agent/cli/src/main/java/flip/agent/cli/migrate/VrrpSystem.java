@@ -41,9 +41,9 @@ final class VrrpSystem {
         Map<String, Object> system = to.system(name);
         if (data.isEmpty()) {
             system.keySet().removeAll(Set.of("driver", "kernel_lease"));
-            // A system needs a step. As a step, the script does nothing.
-            system.put("alive", to.scriptName());
-            system.put("down", to.scriptName());
+            // A system needs a step. This one does nothing, and so needs no guard time.
+            system.put("alive", "/bin/true");
+            system.put("down", "/bin/true");
             data.put(name, new LinkedHashMap<>());
         }
         Map<String, Object> group = new LinkedHashMap<>();

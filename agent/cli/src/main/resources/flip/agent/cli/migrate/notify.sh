@@ -38,7 +38,7 @@ owner) state=MASTER ;;
 standby) state=BACKUP ;;
 unfit) state=FAULT ;;
 stopped) state=STOP seconds=9 ;; # systemd then kills what is left.
-*) exit 0 ;; # A system without an address has this file as "alive" and "down", too.
+*) exit 0 ;;
 esac
 
 # Wait for the commands, so that they see the states in order. The wait is limited, because keepalived allows a script

@@ -96,7 +96,8 @@ class ImportCommandTest {
         assertThat(said("keepalived", ROUTER, "--witness", "s3"))
                 .containsSubsequence("is written", "Copy the file", "witness_s3.conf");
         assertThat(Files.readString(result()).replace("\"", ""))
-                .contains("program: witness_s3", "gossip_interval: 500", "ping_timeout: 3000");
+                .contains("program: witness_s3", "profile: vm")
+                .doesNotContain("ping_timeout");
     }
 
     @Test

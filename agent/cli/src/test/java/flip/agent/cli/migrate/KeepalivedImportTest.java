@@ -166,11 +166,17 @@ class KeepalivedImportTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"advert_int 1, profile:vm", "advert_int 2, 'gossip_interval:1000,ping_timeout:6000'"})
+    void theTimingsLeaveALaterDownScriptItsDefaultGuard(String line, String json) throws IOException {
+        assertThat(run(base(line), "--priority=h2=101").json()).contains(json).doesNotContain("guard");
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "priority 150(main), 'prefer:[h2,h1]', counts as 100",
         "priority 150;, 'prefer:[h2,h1]', counts as 100",
         "priority 256, 'prefer:[h2,h1]', counts as 100",
-        "advert_int 2s, 'gossip_interval:500,ping_timeout:3000,guard:375,', counts as 1"
+        "advert_int 2s, 'profile:vm,', counts as 1"
     })
     void aValueThatKeepalivedIgnoresGetsItsDefault(String line, String json, String note) throws IOException {
         Result result = run(base(line), "--priority=h2=101");
@@ -522,7 +528,7 @@ class KeepalivedImportTest {
         Result result = run(base("notify_master /opt/promote").replaceFirst("virtual_ipaddress.*", ""));
 
         assertThat(result.json())
-                .contains("no_quorum_policy:stop,alive:flip_notify,down:flip_notify,notify:flip_notify")
+                .contains("no_quorum_policy:stop,alive:/bin/true,down:/bin/true,notify:flip_notify")
                 .doesNotContain("driver", "/opt/promote");
     }
 
