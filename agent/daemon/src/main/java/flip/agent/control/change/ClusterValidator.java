@@ -229,11 +229,12 @@ public final class ClusterValidator {
             return failure(check, reasons, reasons.size() == carriers.size());
         }
         // A role check has to fail on a replica, so only the owners count.
-        Set<ServerId> owners =
-                Sets.intersection(carriers.keySet(), owners(check.spec().name(), agreed));
+        Set<ServerId> allOwners = owners(check.spec().name(), agreed);
+        Set<ServerId> owners = Sets.intersection(carriers.keySet(), allOwners);
         if (owners.isEmpty()) {
-            // Without an owner, nothing can be lost, and the operator may be about to promote a replica.
-            return failure(check, reasons, false).filter(it -> reasons.size() == carriers.size());
+            // Without an owner, nothing can be lost, and the operator may be about to promote a replica. An owner that
+            // has not answered would probably fail like all the others.
+            return failure(check, reasons, !allOwners.isEmpty()).filter(it -> reasons.size() == carriers.size());
         }
         return failure(
                 check,

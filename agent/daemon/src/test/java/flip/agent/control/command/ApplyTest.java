@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -283,6 +284,16 @@ class ApplyTest {
                 .hasMessageContainingAll(
                         "takes system ip away from b", "tcp 127.0.0.1:18", "Connection refused", "--force");
         assertThat(apply(file, true).warnings()).singleElement().asString().contains("away from b");
+    }
+
+    @Test
+    @Tag("slow")
+    void aRoleCheckThatFailsOnAllButASilentOwnerNeedsForce() {
+        String file = withMistypedRoleCheck();
+        cluster.failing = Set.of("a");
+        cluster.silent = Set.of(new ServerId("b"));
+
+        assertThatThrownBy(() -> apply(file, false)).hasMessageContainingAll("tcp 127.0.0.1:18", "--force");
     }
 
     @Test
