@@ -27,6 +27,12 @@ public final class NoStalePrimary implements Invariant {
         private Set<ServerId> lastOwners = ImmutableSet.of();
         private final Set<ServerId> stale = new TreeSet<>();
 
+        /** Owners in the latest view that had any, and was not paused. */
+        private Set<ServerId> lastHolders = ImmutableSet.of();
+
+        /** Servers that have been live replicas since they last were among those. */
+        private final Set<ServerId> replicas = new TreeSet<>();
+
         /** Servers that were stale when the latest view was placed. Its owners may have made further ones so. */
         private Set<ServerId> ruledOut = ImmutableSet.of();
     }
@@ -58,18 +64,31 @@ public final class NoStalePrimary implements Invariant {
             Set<ServerId> owners = Placement.allOwners(spec, view);
             if (spec.hasSinglePrimary()) {
                 follow(past, spec, choice.before().get(), view, owners);
-                past.lastOwners = new TreeSet<>(owners.isEmpty() ? past.lastOwners : owners);
-                past.lastOwners.retainAll(spec.servers());
+                boolean isSettled = !owners.isEmpty() && !document.revision().isPaused();
+                past.lastHolders = new TreeSet<>(isSettled ? owners : past.lastHolders);
+                past.lastHolders.retainAll(spec.servers());
+                past.lastOwners = owners.isEmpty() ? past.lastHolders : owners;
+                if (past.lastHolders.isEmpty()) {
+                    past.lastHolders = owners; // The first owner was chosen during a pause.
+                }
             } else {
                 past.stale.clear();
                 past.ruledOut = ImmutableSet.of();
+                past.replicas.clear();
                 past.lastOwners = owners;
+                past.lastHolders = owners;
             }
         }
     }
 
     private void follow(Past past, SystemSpec spec, View before, View view, Set<ServerId> owners) {
         past.stale.retainAll(spec.servers());
+        spec.servers().stream()
+                .filter(it -> before.health(it, spec.name()).isLiveReplica())
+                .forEach(past.replicas::add);
+        past.replicas.retainAll(spec.servers());
+        boolean isPaused = truth.document(view.configVersion()).revision().isPaused();
+        boolean isPromotion = owners.stream().anyMatch(past.replicas::contains);
         boolean isOwnerPrimary = past.lastOwners.stream().anyMatch(it -> isPrimary(view.health(it, spec.name())));
         Set<ServerId> passedOver = new TreeSet<>();
         for (ServerId server : spec.servers()) {
@@ -77,10 +96,10 @@ public final class NoStalePrimary implements Invariant {
             HealthCondition is = view.health(server, spec.name());
             if (is.isLiveReplica() || !moves(before, spec, server).containsAll(moves(view, spec, server))) {
                 past.stale.remove(server);
-            } else if (past.lastOwners.contains(server)) {
-                passedOver.add(server);
-            } else if (isPrimary(is) && !isPrimary(was) && !was.isLiveReplica()) {
+            } else if (isPrimary(is) && !isPrimary(was) && !was.isLiveReplica() && !past.lastOwners.contains(server)) {
                 (isOwnerPrimary ? past.stale : passedOver).add(server);
+            } else if (past.lastHolders.contains(server) && !isPaused && (isPromotion || isPrimary(is))) {
+                passedOver.add(server);
             }
             if (past.stale.contains(server) && owners.contains(server)) {
                 throw new Violation(
@@ -91,6 +110,9 @@ public final class NoStalePrimary implements Invariant {
         if (!owners.isEmpty()) {
             passedOver.removeAll(owners);
             past.stale.addAll(passedOver);
+        }
+        if (!isPaused) {
+            past.replicas.removeAll(owners);
         }
     }
 

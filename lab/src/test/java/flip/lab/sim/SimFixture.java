@@ -27,10 +27,15 @@ final class SimFixture {
 
     /** Creates a cluster whose servers are up, and hold their data. */
     static SimFixture with(SimConfig simConfig) {
-        SimFixture stage = new SimFixture(simConfig);
+        SimFixture stage = stopped(simConfig);
         stage.cluster.hosts().forEach(SimHost::start);
         stage.settle(stage.cluster.servers());
         return stage;
+    }
+
+    /** Creates a cluster whose servers have not started yet. */
+    static SimFixture stopped(SimConfig simConfig) {
+        return new SimFixture(simConfig);
     }
 
     /** Layout of voters a, b, c and so on. The first ones carry a sharded system under {@code stop}. */

@@ -12,10 +12,13 @@ import flip.systems.catalog.FailbackPolicy;
 import flip.systems.catalog.HealthCheck;
 import flip.systems.catalog.Order;
 import flip.systems.catalog.SystemSpec;
+import flip.systems.placement.DocumentDraft;
 import flip.systems.placement.Primaries;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -104,7 +107,7 @@ class SimStalePrimaryTest {
             all.stage.run(A_WHILE);
         }
 
-        assertThat(all.view().owners().history().systems()).isEmpty();
+        assertThat(Primaries.stale(all.spec, all.view())).isEmpty();
     }
 
     @Test
@@ -162,6 +165,52 @@ class SimStalePrimaryTest {
     }
 
     @Test
+    void aRehearsalDuringAPauseLeavesTheOwnerItsAddress() {
+        Databases all = new Databases();
+        all.pause();
+
+        all.stop("a");
+        all.startPrimary("b");
+        all.stage.run(A_WHILE);
+        all.startReplica("b");
+        all.stage.run(A_WHILE);
+        all.startPrimary("a");
+        all.stage.run(A_WHILE);
+        all.resume();
+
+        assertThat(all.holders()).containsExactly("a");
+    }
+
+    @Test
+    void anOwnerThatWasReplacedDuringAPauseIsStaleAfterIt() {
+        Databases all = new Databases();
+        all.pause();
+        all.stop("a");
+        all.startPrimary("b");
+        all.stage.run(A_WHILE);
+
+        all.resume();
+
+        all.awaitOn("b");
+        assertThat(Primaries.stale(all.spec, all.view())).containsExactlyElementsOf(SimFixture.ids("a"));
+    }
+
+    /** With shared storage or DRBD, the service runs only on the primary, so no server is ever a live replica. */
+    @Test
+    void aColdStandbyFailsOverThereAndBack() {
+        Databases all = new Databases(Databases::stop);
+
+        for (List<String> turn : List.of(List.of("a", "b"), List.of("b", "a"), List.of("a", "b"))) {
+            all.stop(turn.get(0));
+            all.stage.run(A_WHILE);
+            all.startPrimary(turn.get(1));
+            all.stage.run(A_WHILE);
+
+            assertThat(all.holders()).containsExactly(turn.get(1));
+        }
+    }
+
+    @Test
     @Tag("slow")
     void theCheckerCatchesAPlanThatIgnoresTheMark() {
         Mutant mutant = Mutant.of("flip.systems.placement.Candidates", "&& !stale.contains(it)", "");
@@ -195,14 +244,19 @@ class SimStalePrimaryTest {
         private final SimFixture stage;
 
         Databases() {
+            this(Databases::startReplica);
+        }
+
+        Databases(BiConsumer<Databases, String> makeStandby) {
             SimConfig plain = SimFixture.simConfig(3, 2, Swarm.timing(1000, 1500, 375, 0, 3), "x");
             spec = SimConfigs.withCheck(
                     plain.systems().get(0).with(SimConfigs.health(false, FailbackPolicy.IMMEDIATE)), true, 0);
-            stage = SimFixture.with(SimConfig.of(1, plain.timing(), plain.servers(), ImmutableList.of(spec)));
+            stage = SimFixture.stopped(SimConfig.of(1, plain.timing(), plain.servers(), ImmutableList.of(spec)));
             for (String server : List.of("a", "b")) {
                 stage.host(server).health().repair(spec, true);
-                startReplica(server);
+                makeStandby.accept(this, server);
             }
+            stage.cluster().hosts().forEach(SimHost::start);
             stage.run(A_WHILE);
             startPrimary("a");
             awaitOn("a");
@@ -270,11 +324,23 @@ class SimStalePrimaryTest {
         }
 
         void moveTo(String server) {
-            Order.Metadata note =
-                    new Order.Metadata("operator", stage.cluster().elapsed().toMillis(), 0, "");
-            stage.cluster()
-                    .proposer()
-                    .propose(stage.host("c"), it -> it.add(new Order(Order.Kind.MOVE, server, SYSTEM, "x", note)));
+            order(it -> it.add(new Order(Order.Kind.MOVE, server, SYSTEM, "x", note())));
+        }
+
+        void pause() {
+            order(it -> it.add(new Order(Order.Kind.PAUSE, "", "", "", note())));
+        }
+
+        void resume() {
+            order(it -> it.removeIf(order -> order.kind() == Order.Kind.PAUSE));
+        }
+
+        private Order.Metadata note() {
+            return new Order.Metadata("operator", stage.cluster().elapsed().toMillis(), 0, "");
+        }
+
+        private void order(UnaryOperator<DocumentDraft> change) {
+            stage.cluster().proposer().propose(stage.host("c"), change);
             stage.run(A_WHILE);
         }
 

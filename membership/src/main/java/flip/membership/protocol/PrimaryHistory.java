@@ -22,10 +22,15 @@ public record PrimaryHistory(long epoch, ImmutableSortedMap<String, Entry> syste
      * History of one system. The numbers are indexes into its servers, in the document of the view.
      *
      * @param stale servers that get nothing even if they pass the role check
-     * @param lastOwners while the system has no owner, the servers that last had its data; otherwise empty
+     * @param lastOwners while the system has no owner or is paused, the servers that last had its data; otherwise empty
+     * @param replicas servers that have been live replicas since they last were owners
      */
-    public record Entry(ImmutableSortedSet<Integer> stale, ImmutableSortedSet<Integer> lastOwners) {
-        public static final Entry NONE = new Entry(ImmutableSortedSet.of(), ImmutableSortedSet.of());
+    public record Entry(
+            ImmutableSortedSet<Integer> stale,
+            ImmutableSortedSet<Integer> lastOwners,
+            ImmutableSortedSet<Integer> replicas) {
+        public static final Entry NONE =
+                new Entry(ImmutableSortedSet.of(), ImmutableSortedSet.of(), ImmutableSortedSet.of());
     }
 
     /** Makes the history for the view of that epoch. */

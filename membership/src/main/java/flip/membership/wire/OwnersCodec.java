@@ -47,15 +47,16 @@ final class OwnersCodec {
     private static final WireList<Map.Entry<String, PrimaryHistory.Entry>> HISTORIES = new WireList<>(
             "systems with a history of primaries",
             ClusterConfig.MAX_BYTES,
-            3,
+            4,
             (out, system) -> {
                 out.text(system.getKey(), ViewCodec.MAX_NAME_LENGTH);
                 SERVERS.write(out, system.getValue().stale());
                 SERVERS.write(out, system.getValue().lastOwners());
+                SERVERS.write(out, system.getValue().replicas());
             },
             in -> Map.entry(
                     in.text("a system's name", ViewCodec.MAX_NAME_LENGTH),
-                    new PrimaryHistory.Entry(readServers(in), readServers(in))));
+                    new PrimaryHistory.Entry(readServers(in), readServers(in), readServers(in))));
 
     private OwnersCodec() {}
 

@@ -434,7 +434,9 @@ public final class Samples {
         return new PrimaryHistory(
                 view().epoch(),
                 ImmutableSortedMap.of(
-                        "ip", new PrimaryHistory.Entry(ImmutableSortedSet.of(0, 254), ImmutableSortedSet.of(1))));
+                        "ip",
+                        new PrimaryHistory.Entry(
+                                ImmutableSortedSet.of(0, 254), ImmutableSortedSet.of(1), ImmutableSortedSet.of(2))));
     }
 
     private static Owners owners() {

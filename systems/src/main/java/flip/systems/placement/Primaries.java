@@ -38,7 +38,12 @@ public final class Primaries {
         return ImmutableSet.copyOf(Placement.servers(spec, history(spec, view).stale()));
     }
 
-    /** Servers that last had the data of a system without an owner. */
+    /** Servers that have been live replicas since they last were owners. */
+    static ImmutableSet<ServerId> replicas(SystemSpec spec, View view) {
+        return ImmutableSet.copyOf(Placement.servers(spec, history(spec, view).replicas()));
+    }
+
+    /** Servers that last had the data of a system that has no owner, or is paused. */
     static ImmutableSet<ServerId> lastOwners(SystemSpec spec, View view) {
         return ImmutableSet.copyOf(Placement.servers(spec, history(spec, view).lastOwners()));
     }

@@ -1,7 +1,7 @@
 package flip.systems.placement;
 
 import com.google.common.collect.ImmutableSet;
-import com.google.common.collect.Sets;
+import com.google.common.collect.ImmutableSortedSet;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.PrimaryHistory;
 import flip.membership.protocol.ServerId;
@@ -23,19 +23,31 @@ import java.util.function.Predicate;
  * <ul>
  *   <li>It turns up as a primary beside the owner, without just having been a live replica. A replica that is promoted
  *       before the old primary is demoted is thus not stale, and the address follows that switchover.
- *   <li>It was the owner, and another server has taken its place. This covers a db1 that boots while db2 is away, as
- *       after a power failure, when there is no owner beside which it could turn up.
+ *   <li>It was the owner, and a promoted replica has taken its place. This covers a db1 that boots while db2 is away,
+ *       as after a power failure, when there is no owner beside which it could turn up. Servers that share their
+ *       storage are never live replicas and could not lose the mark, so there a former owner gets it only if it is
+ *       still a primary.
  * </ul>
  *
  * <p>A server stays stale until it is a live replica, or a new {@code flip move} names it. An owner is never stale, and
  * nobody becomes stale merely because the system has no owner. So the address returns to a primary that has restarted,
- * and in a new cluster it goes to the first primary that appears.
+ * and in a new cluster it goes to the first primary that appears. During a pause the plan changes but nothing moves, so
+ * an owner counts as replaced only in the view that ends the pause.
  */
 final class StalePrimaries {
     private final SystemSpec spec;
 
     /** Owners in the previous view or, if it has none, the last ones before it. */
     private final Set<ServerId> lastOwners;
+
+    /** The same, except that changes of the plan during a pause do not count. */
+    private final Set<ServerId> lastHolders;
+
+    /** Servers that have been live replicas since they last were owners. */
+    private final Set<ServerId> replicas;
+
+    private final Set<ServerId> primaries;
+    private final boolean isPaused;
 
     /** Servers that have turned up as primaries in this view, without just having been live replicas. */
     private final Set<ServerId> arrivals;
@@ -53,13 +65,20 @@ final class StalePrimaries {
         SystemSpec was = former.systems().get(spec.name());
         Set<ServerId> owners = was == null ? ImmutableSet.of() : Placement.allOwners(was, before);
         Set<ServerId> wereStale = was == null ? ImmutableSet.of() : Primaries.stale(was, before);
-        lastOwners = was != null && owners.isEmpty() ? Primaries.lastOwners(was, before) : owners;
-        arrivals = serversThat(it -> isPrimary(health(view, it))
+        Set<ServerId> recorded = was == null ? ImmutableSet.of() : Primaries.lastOwners(was, before);
+        Set<ServerId> wereReplicas = was == null ? ImmutableSet.of() : Primaries.replicas(was, before);
+        lastOwners = owners.isEmpty() ? recorded : owners;
+        lastHolders = recorded.isEmpty() ? owners : recorded;
+        isPaused = document.revision().isPaused();
+        primaries = serversThat(it -> isPrimary(health(view, it)));
+        replicas = serversThat(
+                it -> wereReplicas.contains(it) || health(before, it).isLiveReplica());
+        arrivals = serversThat(it -> primaries.contains(it)
                 && !isPrimary(health(before, it))
                 && !health(before, it).isLiveReplica()
                 && !lastOwners.contains(it));
         cleared = serversThat(it -> health(view, it).isLiveReplica() || isNewlyNamed(it, former, document));
-        boolean isOwnerPrimary = lastOwners.stream().anyMatch(it -> isPrimary(health(view, it)));
+        boolean isOwnerPrimary = lastOwners.stream().anyMatch(primaries::contains);
         stale = serversThat(
                 it -> !cleared.contains(it) && (wereStale.contains(it) || (isOwnerPrimary && arrivals.contains(it))));
     }
@@ -71,15 +90,17 @@ final class StalePrimaries {
 
     /** Returns what the view has to remember, once it has these owners. */
     PrimaryHistory.Entry history(Set<ServerId> owners) {
-        if (owners.isEmpty()) {
-            return entry(stale, serversThat(lastOwners::contains));
-        }
-        Set<ServerId> passedOver = Sets.union(lastOwners, arrivals);
-        return entry(
-                serversThat(it -> !owners.contains(it)
+        boolean isSettled = !owners.isEmpty() && !isPaused;
+        boolean isPromotion = owners.stream().anyMatch(replicas::contains);
+        Predicate<ServerId> isReplaced =
+                it -> isSettled && lastHolders.contains(it) && (isPromotion || primaries.contains(it));
+        Predicate<ServerId> isPassedOver = it -> !owners.isEmpty() && arrivals.contains(it);
+        return new PrimaryHistory.Entry(
+                indexes(it -> !owners.contains(it)
                         && !cleared.contains(it)
-                        && (stale.contains(it) || passedOver.contains(it))),
-                ImmutableSet.of());
+                        && (stale.contains(it) || isReplaced.test(it) || isPassedOver.test(it))),
+                indexes(it -> !isSettled && lastHolders.contains(it)),
+                indexes(it -> replicas.contains(it) && !(isSettled && owners.contains(it))));
     }
 
     /** A move that was ordered before the server became stale says nothing about its present data. */
@@ -95,9 +116,8 @@ final class StalePrimaries {
                         .noneMatch(it -> it.note().equals(move.note())));
     }
 
-    private PrimaryHistory.Entry entry(Set<ServerId> staleServers, Set<ServerId> formerOwners) {
-        return new PrimaryHistory.Entry(
-                Placement.indexes(spec, staleServers.stream()), Placement.indexes(spec, formerOwners.stream()));
+    private ImmutableSortedSet<Integer> indexes(Predicate<ServerId> test) {
+        return Placement.indexes(spec, spec.servers().stream().filter(test));
     }
 
     private Set<ServerId> serversThat(Predicate<ServerId> test) {

@@ -83,8 +83,8 @@ public final class Remedies {
             case UNFIT ->
                 "Repair the reported fault on that server. flip keeps checking, and notices the recovery by itself.";
             case STALE_PRIMARY ->
-                "Rebuild it as a replica of the real primary. If you are sure that it has the data that you want to"
-                        + " keep, give it the address with `flip move ADDRESS SERVER` instead.";
+                "First find out which server has the newest data. If it is another one, rebuild this one as its replica."
+                        + " If it is this one, give it the address with `flip move ADDRESS SERVER`.";
             case MULTIPLE_PRIMARIES ->
                 "Demote all but one of them to replicas. If only one really is a primary, correct the role check,"
                         + " because the others pass it too.";
