@@ -60,9 +60,12 @@ final class HandoverMonitor {
     /**
      * Refuses to take data from a server on which only their former settings work. No other server has those settings.
      */
-    void requireCurrentSettings(List<Move> moves) {
+    void requireCurrentSettings(Handover handover) {
+        if (handover.document().revision().isPaused()) {
+            return; // In a pause, new settings have not been tried yet.
+        }
         Set<ServerId> outdated = cluster.outdated();
-        for (Move move : moves) {
+        for (Move move : handover.moves()) {
             if (move.isHandover() && outdated.contains(move.from().get(0))) {
                 throw new CommandException(
                         CommandException.REFUSED,

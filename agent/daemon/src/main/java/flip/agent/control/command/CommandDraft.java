@@ -1,0 +1,96 @@
+package flip.agent.control.command;
+
+import flip.agent.api.BadRequestException;
+import flip.agent.api.Selection;
+import flip.agent.config.Durations;
+import flip.agent.config.json.Json;
+import flip.agent.config.json.SourcePosition;
+import flip.agent.control.change.PlannedChange;
+import flip.agent.os.TextSanitizer;
+import flip.agent.runtime.ClusterAccess.Agreed;
+import flip.membership.protocol.ServerId;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.Order;
+import flip.systems.placement.DocumentDraft;
+import java.time.Duration;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** The draft on which a command plans, with the readers of the fields that several commands have. */
+record CommandDraft(Agreed agreed, String author, DocumentDraft document) {
+    /** The field {@code for} of an order that lasts until it is undone. */
+    static final String NO_DURATION = "";
+
+    CommandDraft(Agreed agreed, String author) {
+        this(agreed, author, new DocumentDraft(agreed.clusterSpec(), agreed.view()));
+    }
+
+    /** The active document. */
+    ClusterSpec before() {
+        return agreed.clusterSpec();
+    }
+
+    /** Builds the next document, with the summary that its revision and the events show. */
+    ClusterSpec build(PlannedChange change, String summary) {
+        return change.draft().build(author, TextSanitizer.printable(summary));
+    }
+
+    /**
+     * Adds an order to the draft.
+     *
+     * @param duration as the operator wrote it, or {@link #NO_DURATION}
+     */
+    PlannedChange placeOrder(Order order, String duration, String... hints) {
+        String reason = order.note().reason();
+        String summary = order.sentence(before().systems().values())
+                + (duration.isEmpty() ? "" : " for " + duration)
+                + (reason.isEmpty() ? "" : " (" + reason + ")");
+        boolean losesEnd = duration.isEmpty()
+                && before().revision().orders().stream()
+                        .anyMatch(it -> order.replaces(it) && it.note().untilMillis() > 0);
+        PlannedChange change = PlannedChange.of(document.add(order), summary);
+        for (String hint : hints) {
+            change = change.withHint(hint);
+        }
+        return losesEnd ? change.withHint("It no longer ends by itself: add --for if it should") : change;
+    }
+
+    /** Metadata of an order without an end or a reason. */
+    Order.Metadata metadata() {
+        return metadata(NO_DURATION, "");
+    }
+
+    Order.Metadata metadata(String duration, String reason) {
+        long now = System.currentTimeMillis();
+        long until = duration.isEmpty() ? 0 : now + duration(duration).toMillis();
+        return inField("reason", () -> new Order.Metadata(author, now, until, reason));
+    }
+
+    private static Duration duration(String written) {
+        String error = written + " is not a duration of up to 30 days: write 30s, 10m, 2h or 7d";
+        return Durations.of(new Json.TextNode(SourcePosition.WHOLE, written))
+                .filter(it -> !it.isZero())
+                .orElseThrow(() -> new BadRequestException("for", error));
+    }
+
+    String server(String id) {
+        Set<ServerId> all = before().configuration().roster().ids();
+        if (all.stream().noneMatch(it -> it.value().equals(id))) {
+            throw new BadRequestException("server", "there is no server " + id + "; the servers are " + all);
+        }
+        return id;
+    }
+
+    Selection select(String system, String datum) {
+        return Selection.of(before(), system, datum);
+    }
+
+    /** Computes a value, and reports an {@link IllegalArgumentException} as a mistake in that field. */
+    static <T> T inField(String field, Supplier<T> value) {
+        try {
+            return value.get();
+        } catch (IllegalArgumentException e) {
+            throw new BadRequestException(field, String.valueOf(e.getMessage()));
+        }
+    }
+}
