@@ -194,7 +194,7 @@ class FitnessTest {
         start(Supervision.of(ImmutableList.of(), false, FailbackPolicy.IMMEDIATE, FENCE));
         crash("a");
 
-        all.passes(Supervision.NONE.fenceTimeout());
+        all.passes(Supervision.NONE.fence().timeout());
 
         assertOn("b");
     }

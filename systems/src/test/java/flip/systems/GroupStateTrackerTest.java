@@ -198,24 +198,16 @@ class GroupStateTrackerTest {
     }
 
     private ClusterSpec configure(DataGroup... groups) {
-        Supervision usual = Supervision.NONE;
+        Supervision usual = Supervision.of(checks, false, failback, Program.NONE);
         Supervision supervision = new Supervision(
-                checks,
-                false,
-                failback,
-                Program.NONE,
-                usual.checkInterval(),
-                Program.NONE,
-                usual.restart(),
-                Program.NONE,
-                new Program(ImmutableList.of("tell")),
-                Program.NONE,
-                usual.fenceTimeout(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                true,
-                Duration.ZERO);
+                usual.health(),
+                usual.ownership(),
+                usual.verification(),
+                usual.job(),
+                new Supervision.Hooks(Program.NONE, new Program(ImmutableList.of("tell"))),
+                usual.fence(),
+                usual.execution(),
+                usual.linger());
         ClusterSpec next = Given.clusterSpec(
                 versions.size(),
                 List.of(Given.server("a"), Given.server("b"), Given.server("c")),

@@ -177,11 +177,11 @@ class GuardTest {
 
     @Test
     void aFenceThatTimesOutDoesNotEndTheWait() {
-        Duration guard = FENCED.fenceTimeout().plus(GUARD);
+        Duration guard = FENCED.fence().timeout().plus(GUARD);
         start(guarded(guard).with(FENCED));
 
         Moment leaseEnd = crash("a");
-        all.passes(FENCED.fenceTimeout());
+        all.passes(FENCED.fence().timeout());
 
         assertThat(untilHeldSince(leaseEnd)).isBetween(guard, guard.plus(SLACK));
     }

@@ -200,7 +200,7 @@ final class AgentShutdown {
     private static Duration longestNotify(ServerId self, ClusterSpec clusterSpec) {
         return clusterSpec.systems().values().stream()
                 .filter(it -> it.servers().contains(self)
-                        && it.supervision().notifyHook().isPresent())
+                        && it.supervision().hooks().notifyHook().isPresent())
                 .map(it -> it.timeout().multipliedBy(2))
                 .reduce(Duration.ZERO, Comparators::max);
     }

@@ -89,7 +89,7 @@ final class FenceComesFirst implements Invariant {
         Incarnation down = fence.incarnation();
         Duration waited = truth.elapsed().minus(downSince.getOrDefault(down, truth.elapsed()));
         // The clock of a host may be a little fast.
-        Duration timeout = spec.supervision().fenceTimeout().multipliedBy(99).dividedBy(100);
+        Duration timeout = spec.supervision().fence().timeout().multipliedBy(99).dividedBy(100);
         return !succeeded.contains(fence)
                 && latest.getOrDefault(down.identity(), 0L) <= down.number()
                 && waited.compareTo(timeout) < 0;

@@ -171,8 +171,8 @@ final class FitComesFirst implements Invariant {
         private boolean goesHome(ServerId owner, ServerId home) {
             List<ServerId> order = Placement.candidates(spec, group);
             HealthCondition health = health(home);
-            boolean isAutomatic =
-                    health.worst().isOk() && !spec.supervision().failback().isManual();
+            boolean isAutomatic = health.worst().isOk()
+                    && !spec.supervision().ownership().failback().isManual();
             boolean isDue = isFirstStart(home)
                     || (health.ready() && (isAutomatic || before.isExcluded(home, spec.name(), group.name())));
             return order.indexOf(home) < order.indexOf(owner)
@@ -218,7 +218,7 @@ final class FitComesFirst implements Invariant {
         private boolean isUsable(ServerId server) {
             return view.isAvailable(server)
                     && !ConfirmedChangesSurvive.isForbidden(spec, group, server)
-                    && !(spec.supervision().releasesWhenAllFail()
+                    && !(spec.supervision().ownership().releasesWhenAllFail()
                             && health(server).now().isFailed());
         }
 

@@ -115,7 +115,7 @@ final class PathObserver {
 
     /** Leader that a system follows, at the last observation. */
     Optional<SimProgram.Entry> leaderOf(SystemSpec spec) {
-        return spec.supervision().follow().map(leaders::get);
+        return spec.supervision().ownership().follow().map(leaders::get);
     }
 
     /** Returns whether a leader has to resume its lock on a restarted agent, while the simulator pauses an elector. */

@@ -94,8 +94,8 @@ final class SimConfigCodec implements ClusterSpecReader {
                 line(
                         text,
                         "health",
-                        it.supervision().releasesWhenAllFail(),
-                        it.supervision().failback() instanceof FailbackPolicy.Automatic automatic
+                        it.supervision().ownership().releasesWhenAllFail(),
+                        it.supervision().ownership().failback() instanceof FailbackPolicy.Automatic automatic
                                 ? automatic.delay().toMillis()
                                 : MANUAL);
             }
@@ -103,9 +103,9 @@ final class SimConfigCodec implements ClusterSpecReader {
                     .filter(check -> check.role() || check.penalty() > 0)
                     .forEach(check -> line(text, "check", check.penalty(), check.role()));
             if (it.supervision().fence().isPresent()) {
-                line(text, "fence", it.supervision().fenceTimeout().toMillis());
+                line(text, "fence", it.supervision().fence().timeout().toMillis());
             }
-            it.supervision().follow().ifPresent(path -> line(text, "follow", path));
+            it.supervision().ownership().follow().ifPresent(path -> line(text, "follow", path));
             if (!it.supervision().linger().isZero()) {
                 line(text, "linger", it.supervision().linger().toMillis());
             }

@@ -14,7 +14,6 @@ import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /** Small random changes of systems. */
@@ -189,24 +188,8 @@ final class SimConfigs {
     }
 
     static SystemSpec withFence(SystemSpec spec, Duration timeout) {
-        Supervision it = spec.supervision();
-        return spec.with(new Supervision(
-                it.health(),
-                it.releasesWhenAllFail(),
-                it.failback(),
-                it.check(),
-                it.checkInterval(),
-                it.run(),
-                it.restart(),
-                it.change(),
-                it.notifyHook(),
-                new Program(ImmutableList.of("reset")),
-                timeout,
-                it.follow(),
-                Optional.empty(),
-                Optional.empty(),
-                it.pingCheck(),
-                it.linger()));
+        Program reset = new Program(ImmutableList.of("reset"));
+        return spec.with(spec.supervision().withFence(new Supervision.Fencing(reset, timeout)));
     }
 
     /** System like that of {@code flip init}, with one or two addresses. */

@@ -235,10 +235,11 @@ final class SimElections implements SimHost.Listener {
         View view = cluster.checks().chosenViews().highest().orElseThrow();
         return cluster.document(view.configVersion()).systems().values().stream()
                 .filter(SystemSpec::isFollower)
-                .flatMap(it ->
-                        misplaced(
+                .flatMap(
+                        it -> misplaced(
                                 it,
-                                byPath.getOrDefault(it.supervision().follow().orElseThrow(), List.of()))
+                                byPath.getOrDefault(
+                                        it.supervision().ownership().follow().orElseThrow(), List.of()))
                                 .stream())
                 .findFirst();
     }

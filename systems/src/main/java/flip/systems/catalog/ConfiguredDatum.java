@@ -30,7 +30,11 @@ public record ConfiguredDatum(String configurationText, SystemSpec spec, Datum d
 
     /** Returns whether both start the same job, or none. */
     public boolean runsLike(ConfiguredDatum other) {
-        return spec.supervision().run().equals(other.spec.supervision().run()) && hasUserOf(other);
+        return spec.supervision()
+                        .job()
+                        .run()
+                        .equals(other.spec.supervision().job().run())
+                && hasUserOf(other);
     }
 
     /** Returns the same datum under a newer configuration that has it unchanged. */
@@ -49,6 +53,9 @@ public record ConfiguredDatum(String configurationText, SystemSpec spec, Datum d
     }
 
     private boolean hasUserOf(ConfiguredDatum other) {
-        return spec.supervision().user().equals(other.spec.supervision().user());
+        return spec.supervision()
+                .execution()
+                .user()
+                .equals(other.spec.supervision().execution().user());
     }
 }

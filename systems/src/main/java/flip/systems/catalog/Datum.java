@@ -1,22 +1,20 @@
 package flip.systems.catalog;
 
 import com.google.common.collect.ImmutableSortedMap;
-import java.util.Map;
 
 /**
  * Something that a server can hold, such as an address or a job.
  *
  * @param id id, and first argument of the scripts
  * @param configJson merged configuration of this datum on this server, as JSON; second argument of the scripts
- * @param environment a variable FLIP_CONFIG_... for each scalar key of that configuration
+ * @param settings that configuration as typed values
  * @param fixedConfigJson that configuration without the keys that can change while the datum is held
  */
-public record Datum(
-        String id, String configJson, ImmutableSortedMap<String, String> environment, String fixedConfigJson)
+public record Datum(String id, String configJson, AddressSettings settings, String fixedConfigJson)
         implements Comparable<Datum> {
     /** Makes a datum none of whose settings can change in place. */
     public Datum(String id, String configJson, ImmutableSortedMap<String, String> environment) {
-        this(id, configJson, environment, configJson);
+        this(id, configJson, AddressSettings.ofEnvironment(environment), configJson);
     }
 
     /** Returns whether a held datum can take the other's settings without a release. */
@@ -31,11 +29,11 @@ public record Datum(
 
     /** Returns whether the config of this datum has {@code kernel_lease}, on the server that has read it. */
     public boolean hasKernelLease() {
-        return hasKernelLease(environment);
+        return settings.kernelLease();
     }
 
-    /** Returns whether the variables of a datum, or of one of its runs, have {@code kernel_lease}. */
-    public static boolean hasKernelLease(Map<String, String> environment) {
-        return "true".equals(environment.get("FLIP_CONFIG_kernel_lease"));
+    /** Returns the variables that tell a script the settings. */
+    public ImmutableSortedMap<String, String> environment() {
+        return settings.environment();
     }
 }

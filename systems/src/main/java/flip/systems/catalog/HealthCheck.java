@@ -73,7 +73,9 @@ public record HealthCheck(
                 Optional.empty());
     }
 
-    /** Type of a check. */
+    /**
+     * Type of a check. Switch over it without a {@code default}, so that the compiler finds each place for a new one.
+     */
     public enum Kind {
         HTTP,
         TCP,
@@ -127,7 +129,10 @@ public record HealthCheck(
 
     /** Returns whether a failure only steers the data away, and says nothing about the service. */
     public boolean isAdvisory() {
-        return failure == Fitness.AVOIDED && (kind == Kind.PING || kind == Kind.FILE || kind == Kind.INTERFACE);
+        return switch (kind) {
+            case PING, FILE, INTERFACE -> failure == Fitness.AVOIDED;
+            case HTTP, TCP, PROCESS, COMMAND, PLUGIN -> false;
+        };
     }
 
     /** The URL, address, name or path. */

@@ -7,128 +7,101 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Checks, job and hooks of a system (docs/guides/health.md and jobs.md).
+ * The checks, the job and the hooks of a system, by subject (docs/guides/health.md and jobs.md).
  *
- * @param releasesWhenAllFail whether an unfit server holds nothing even if no other one is fit
- * @param failback when data return to a server that is back
- * @param check tells whether a held datum is really there
- * @param run job that runs for each held datum
- * @param restart when a job that ended is started again: always, on-failure or never
- * @param change runs on each server after a datum got another owner
- * @param notifyHook runs on a server when its own state for a group has changed
- * @param fence makes sure that a server which was voted down is off
- * @param fenceTimeout longest wait for that
- * @param follow path of the election whose leader gets all data
- * @param scriptTimeout time limit of {@code alive} and {@code down}, if it is not that of the system
- * @param user user of {@code alive}, {@code down}, {@code check} and {@code run}, if it is not that of the agent
- * @param pingCheck whether other servers ping the addresses, for the status
  * @param linger longest time for which a former owner finishes its connections after a planned move; zero if it resets
  *     them at once
  */
 public record Supervision(
         ImmutableList<HealthCheck> health,
-        boolean releasesWhenAllFail,
-        FailbackPolicy failback,
-        Program check,
-        Duration checkInterval,
-        Program run,
-        String restart,
-        Program change,
-        Program notifyHook,
-        Program fence,
-        Duration fenceTimeout,
-        Optional<String> follow,
-        Optional<Duration> scriptTimeout,
-        Optional<RunAs> user,
-        boolean pingCheck,
+        Ownership ownership,
+        Verification verification,
+        Job job,
+        Hooks hooks,
+        Fencing fence,
+        Execution execution,
         Duration linger) {
 
     /** The defaults. */
     public static final Supervision NONE = of(ImmutableList.of(), false, FailbackPolicy.IMMEDIATE, Program.NONE);
+
+    /**
+     * Which server should hold the data.
+     *
+     * @param releasesWhenAllFail whether an unfit server holds nothing even if no other one is fit
+     * @param failback when data return to a server that is back
+     * @param follow path of the election whose leader gets all data
+     */
+    public record Ownership(boolean releasesWhenAllFail, FailbackPolicy failback, Optional<String> follow) {}
+
+    /**
+     * How flip finds out whether a held datum is really there.
+     *
+     * @param check runs on the owner, once in each {@code interval}
+     * @param ping whether other servers ping the addresses, for the status
+     */
+    public record Verification(Program check, Duration interval, boolean ping) {}
+
+    /**
+     * The program that runs for each held datum.
+     *
+     * @param restart when a job that ended is started again: always, on-failure or never
+     */
+    public record Job(Program run, String restart) {}
+
+    /**
+     * The programs that are told of a move.
+     *
+     * @param change runs on each server after a datum got another owner
+     * @param notifyHook runs on a server when its own state for a group has changed
+     */
+    public record Hooks(Program change, Program notifyHook) {}
+
+    /** The program that makes sure that a server which was voted down is off, and the longest wait for it. */
+    public record Fencing(Program program, Duration timeout) {
+        public boolean isPresent() {
+            return program.isPresent();
+        }
+    }
+
+    /**
+     * How the programs of the system run.
+     *
+     * @param scriptTimeout time limit of {@code alive} and {@code down}, if it is not that of the system
+     * @param user user of {@code alive}, {@code down}, {@code check} and {@code run}, if it is not that of the agent
+     */
+    public record Execution(Optional<Duration> scriptTimeout, Optional<RunAs> user) {}
 
     /** Makes a supervision with the settings that affect placement, and defaults for the rest. */
     public static Supervision of(
             ImmutableList<HealthCheck> health, boolean releasesWhenAllFail, FailbackPolicy failback, Program fence) {
         return new Supervision(
                 health,
-                releasesWhenAllFail,
-                failback,
-                Program.NONE,
-                Duration.ofSeconds(5),
-                Program.NONE,
-                "always",
-                Program.NONE,
-                Program.NONE,
-                fence,
-                Duration.ofSeconds(60),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                true,
+                new Ownership(releasesWhenAllFail, failback, Optional.empty()),
+                new Verification(Program.NONE, Duration.ofSeconds(5), true),
+                new Job(Program.NONE, "always"),
+                new Hooks(Program.NONE, Program.NONE),
+                new Fencing(fence, Duration.ofSeconds(60)),
+                new Execution(Optional.empty(), Optional.empty()),
                 Duration.ZERO);
     }
 
     /** Returns this supervision for a system that follows a path. Such a system also needs the policy {@code stop}. */
     public Supervision following(String path) {
-        return new Supervision(
-                health,
-                true,
-                FailbackPolicy.IMMEDIATE,
-                check,
-                checkInterval,
-                run,
-                restart,
-                change,
-                notifyHook,
-                fence,
-                fenceTimeout,
-                Optional.of(path),
-                scriptTimeout,
-                user,
-                pingCheck,
-                linger);
+        Ownership follows = new Ownership(true, FailbackPolicy.IMMEDIATE, Optional.of(path));
+        return new Supervision(health, follows, verification, job, hooks, fence, execution, linger);
     }
 
-    /** Returns this supervision with other health checks. */
     public Supervision withHealth(ImmutableList<HealthCheck> health) {
-        return new Supervision(
-                health,
-                releasesWhenAllFail,
-                failback,
-                check,
-                checkInterval,
-                run,
-                restart,
-                change,
-                notifyHook,
-                fence,
-                fenceTimeout,
-                follow,
-                scriptTimeout,
-                user,
-                pingCheck,
-                linger);
+        return new Supervision(health, ownership, verification, job, hooks, fence, execution, linger);
     }
 
-    /** Returns this supervision with another time limit for lingering. */
+    public Supervision withFence(Fencing fence) {
+        return new Supervision(health, ownership, verification, job, hooks, fence, execution, linger);
+    }
+
     public Supervision withLinger(Duration linger) {
-        return new Supervision(
-                health,
-                releasesWhenAllFail,
-                failback,
-                check,
-                checkInterval,
-                run,
-                restart,
-                change,
-                notifyHook,
-                fence,
-                fenceTimeout,
-                follow,
-                scriptTimeout,
-                user,
-                pingCheck,
-                linger);
+        return new Supervision(health, ownership, verification, job, hooks, fence, execution, linger);
     }
 
     /** All programs that are configured. */
@@ -136,8 +109,8 @@ public record Supervision(
         Stream<Program> checks = health.stream()
                 .filter(it -> it.kind() == HealthCheck.Kind.COMMAND)
                 .map(it -> new Program(it.words()));
-        return Stream.concat(checks, Stream.of(check, run, change, notifyHook, fence))
-                .filter(Program::isPresent)
-                .toList();
+        Stream<Program> others =
+                Stream.of(verification.check(), job.run(), hooks.change(), hooks.notifyHook(), fence.program());
+        return Stream.concat(checks, others).filter(Program::isPresent).toList();
     }
 }

@@ -171,7 +171,7 @@ public record SystemSpec(
 
     /** Time limit of one run of a step. */
     public Duration timeout(Step step) {
-        return step == Step.SCRIPTS ? supervision.scriptTimeout().orElse(timeout) : timeout;
+        return step == Step.SCRIPTS ? supervision.execution().scriptTimeout().orElse(timeout) : timeout;
     }
 
     /** Time limit of one run of each step, one after the other. */
@@ -181,7 +181,7 @@ public record SystemSpec(
 
     /** Returns whether the data follow the leader of an election. */
     public boolean isFollower() {
-        return supervision.follow().isPresent();
+        return supervision.ownership().follow().isPresent();
     }
 
     /** Returns whether only a primary may hold the data. */
@@ -210,6 +210,21 @@ public record SystemSpec(
                 && policy == NoQuorumPolicy.STOP
                 && kind != Kind.REPLICATE
                 && !followsRole();
+    }
+
+    /** The data of all groups. */
+    public Stream<Datum> data() {
+        return groups.stream().flatMap(group -> group.data().stream());
+    }
+
+    /** Returns whether any datum has {@code kernel_lease} on this server. */
+    public boolean hasKernelLease() {
+        return data().anyMatch(Datum::hasKernelLease);
+    }
+
+    /** Values of {@code kernel_lease} among the data. A config may override it. */
+    public ImmutableSet<Boolean> kernelLeases() {
+        return data().map(Datum::hasKernelLease).collect(ImmutableSet.toImmutableSet());
     }
 
     /** Finds the group that has this name, or a datum with this id. */

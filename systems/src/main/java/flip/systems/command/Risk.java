@@ -117,7 +117,8 @@ public record Risk(Kind kind, String subject) {
 
     private static boolean isFenceWeaker(Supervision was, Supervision now) {
         return was.fence().isPresent()
-                && (!now.fence().isPresent() || now.fenceTimeout().compareTo(was.fenceTimeout()) < 0);
+                && (!now.fence().isPresent()
+                        || now.fence().timeout().compareTo(was.fence().timeout()) < 0);
     }
 
     private static Map<String, Datum> data(SystemSpec spec) {

@@ -1,6 +1,7 @@
 package flip.systems.event;
 
 import com.google.common.collect.ImmutableSortedMap;
+import flip.systems.catalog.AddressSettings;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.Supervision;
@@ -42,6 +43,11 @@ public record Run(
     /** The step that this run acquires or releases. */
     public Step step() {
         return resourceAgent.step();
+    }
+
+    /** The settings with which this run acquires or releases its datum. */
+    public AddressSettings settings() {
+        return AddressSettings.ofEnvironment(environment);
     }
 
     /** Returns this run with one more variable in its environment. */

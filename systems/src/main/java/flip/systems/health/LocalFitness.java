@@ -126,7 +126,7 @@ public final class LocalFitness {
     }
 
     private HealthCondition follow(Moment now, SystemSpec spec, ServerFacts server) {
-        String path = spec.supervision().follow().orElseThrow();
+        String path = spec.supervision().ownership().follow().orElseThrow();
         LockFollower lock = follower.filter(it -> it.path().equals(path)).orElseGet(() -> new LockFollower(now, path));
         follower = Optional.of(lock);
         lock.update(now, server.locks().contains(path), server.standing() == Standing.UP);
@@ -167,7 +167,7 @@ public final class LocalFitness {
             return Optional.of(
                     "it has failed repeatedly, so it waits for up to " + pause.toSeconds() + " s (flap damping)");
         }
-        if (spec.supervision().failback() instanceof FailbackPolicy.Automatic automatic
+        if (spec.supervision().ownership().failback() instanceof FailbackPolicy.Automatic automatic
                 && delayEndsAt(spec).isAfter(now)) {
             return Optional.of(
                     "it must first be up and healthy for " + automatic.delay().toSeconds() + " s");
@@ -181,7 +181,7 @@ public final class LocalFitness {
     }
 
     private Moment delayEndsAt(SystemSpec spec) {
-        if (!(spec.supervision().failback() instanceof FailbackPolicy.Automatic automatic)
+        if (!(spec.supervision().ownership().failback() instanceof FailbackPolicy.Automatic automatic)
                 || automatic.delay().isZero()) {
             return Moment.NEVER;
         }
@@ -194,7 +194,8 @@ public final class LocalFitness {
         }
         // Only the probes may be lost. That must not leave the data on no server.
         return HealthCondition.of(
-                spec.supervision().releasesWhenAllFail() ? Fitness.AVOIDED : Fitness.UNFIT, link.reason(self));
+                spec.supervision().ownership().releasesWhenAllFail() ? Fitness.AVOIDED : Fitness.UNFIT,
+                link.reason(self));
     }
 
     /** Moment at which {@link #update} is due. */

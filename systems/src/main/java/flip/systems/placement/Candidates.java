@@ -175,7 +175,7 @@ public final class Candidates {
 
     private boolean isUsable(ServerId server) {
         return view.isAvailable(server)
-                && !(spec.supervision().releasesWhenAllFail()
+                && !(spec.supervision().ownership().releasesWhenAllFail()
                         && health(server).now().isFailed());
     }
 
@@ -248,7 +248,7 @@ public final class Candidates {
         int at = order.indexOf(owners.get(0));
         if (order.size() < 2
                 || at < 0
-                || (at > 0 && !spec.supervision().failback().isManual())) {
+                || (at > 0 && !spec.supervision().ownership().failback().isManual())) {
             return ImmutableList.of();
         }
         ImmutableList<ServerId> standIn = ImmutableList.of(order.get((at + 1) % order.size()));

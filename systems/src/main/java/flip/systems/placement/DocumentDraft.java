@@ -269,7 +269,8 @@ public final class DocumentDraft {
                 throw new RefusedChangeException(
                         "system %s follows the leader of %s: to move it, stop that leader or drain its server"
                                 .formatted(
-                                        spec.name(), spec.supervision().follow().orElseThrow()));
+                                        spec.name(),
+                                        spec.supervision().ownership().follow().orElseThrow()));
             }
             ServerId to = new ServerId(order.server());
             DataGroup group = group(spec, order).orElseThrow();

@@ -46,7 +46,10 @@ public final class Leadership {
 
     /** Says why a group is on no server; empty if its system follows no path. */
     public static Optional<String> whyUnowned(SystemSpec spec, View view, DataGroup group) {
-        return spec.supervision().follow().map(path -> "it follows " + path + ", " + describeLeader(spec, view, group));
+        return spec.supervision()
+                .ownership()
+                .follow()
+                .map(path -> "it follows " + path + ", " + describeLeader(spec, view, group));
     }
 
     /** Returns whether the system has a new leader, whose checks have not passed yet. */

@@ -68,7 +68,7 @@ public final class Obstacles {
      * balance, the operator has named no preferred server, and has asked for the group to stay where it is.
      */
     private static boolean isAtHomeAnywhere(SystemSpec spec) {
-        return spec.supervision().failback().isManual()
+        return spec.supervision().ownership().failback().isManual()
                 && spec.groups().size() == 1
                 && spec.groups().get(0).preferred().isEmpty();
     }
@@ -79,7 +79,7 @@ public final class Obstacles {
         if (health.fitness() != Fitness.FIT || health.role() == ServiceRole.STANDBY) {
             return health;
         }
-        if (remedy.isPresent() && spec.supervision().failback().isManual()) {
+        if (remedy.isPresent() && spec.supervision().ownership().failback().isManual()) {
             return health.withReady(false).withReason((health.ready() ? "" : health.reason() + "; ") + remedy.get());
         }
         if (!health.ready()) {
@@ -112,7 +112,7 @@ public final class Obstacles {
             return Optional.of("drained");
         }
         if (Leadership.rulesOut(spec, view, server)) {
-            return spec.supervision().follow().map(path -> "not the leader of " + path);
+            return spec.supervision().ownership().follow().map(path -> "not the leader of " + path);
         }
         if (Primaries.rulesOut(spec, view, server)) {
             return Optional.of("a replica");

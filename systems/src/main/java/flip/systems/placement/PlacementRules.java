@@ -210,7 +210,7 @@ public final class PlacementRules {
     private boolean isAutomatic(ServerId home) {
         return !spec.followsRole()
                 && (isFirstStart(home)
-                        || (!spec.supervision().failback().isManual()
+                        || (!spec.supervision().ownership().failback().isManual()
                                 && candidates.health(home).worst().isOk()));
     }
 
@@ -237,7 +237,8 @@ public final class PlacementRules {
     private Optional<ServerId> endedDrill(DataGroup group, DataGroup former) {
         return former.move()
                 .filter(it -> it.kind() == Order.Kind.DRILL && !group.orders().contains(it))
-                .filter(it -> spec.supervision().failback().isManual() && failbacks.equals(Revision.Failbacks.NONE))
+                .filter(it -> spec.supervision().ownership().failback().isManual()
+                        && failbacks.equals(Revision.Failbacks.NONE))
                 .filter(it -> former.orders().containsAll(group.orders()))
                 .map(it -> new ServerId(it.server()));
     }

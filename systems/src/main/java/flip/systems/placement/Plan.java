@@ -54,11 +54,11 @@ public final class Plan {
                                 it.kind() == Order.Kind.DRAIN && it.server().equals(self.value()))
                 || (revision.rebootOf(self).isPresent() && Candidates.hasStandIns(clusterSpec, view, self));
         followedPaths = systems.values().stream()
-                .flatMap(it -> it.supervision().follow().stream())
+                .flatMap(it -> it.supervision().ownership().follow().stream())
                 .collect(ImmutableSet.toImmutableSet());
         unservedPaths = systems.values().stream()
                 .filter(it -> it.isFollower() && !Leadership.canServe(it, view, self))
-                .flatMap(it -> it.supervision().follow().stream())
+                .flatMap(it -> it.supervision().ownership().follow().stream())
                 .collect(ImmutableSet.toImmutableSet());
         String text = clusterSpec.configuration().text();
         ImmutableSortedMap.Builder<DataGroupName, PlacedGroup> all = ImmutableSortedMap.naturalOrder();

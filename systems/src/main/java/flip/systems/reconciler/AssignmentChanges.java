@@ -133,7 +133,7 @@ final class AssignmentChanges {
         if (!before.view().isFormed()) {
             return "";
         }
-        Optional<String> path = placed.spec().supervision().follow();
+        Optional<String> path = placed.spec().supervision().ownership().follow();
         if (path.isPresent() && !placed.owners().isEmpty()) {
             ServerId owner = placed.owners().get(0);
             return "the leader of "

@@ -84,7 +84,7 @@ public final class Fences {
         View view = snapshot.view();
         boolean leased = snapshot.isUp(self) && snapshot.isLeased(now);
         Moment until = open.merge(
-                fence, leased ? now.plus(spec.supervision().fenceTimeout()) : Moment.FOREVER, Moment::earlier);
+                fence, leased ? now.plus(spec.supervision().fence().timeout()) : Moment.FOREVER, Moment::earlier);
         if (hasReturned(fence, snapshot)
                 || spec.servers().stream()
                         .anyMatch(by -> view.conditionsOf(by).fenced().contains(fence))) {

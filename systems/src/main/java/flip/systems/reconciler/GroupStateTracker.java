@@ -207,6 +207,6 @@ public final class GroupStateTracker {
     }
 
     private static boolean hasHook(PlacedGroup placed) {
-        return placed.spec().supervision().notifyHook().isPresent();
+        return placed.spec().supervision().hooks().notifyHook().isPresent();
     }
 }

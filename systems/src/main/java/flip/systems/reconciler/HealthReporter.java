@@ -73,7 +73,7 @@ final class HealthReporter {
             HoldDown holdDown = fitness(spec.name()).holdDown();
             if (isRevised
                     || spec.supervision().health().isEmpty()
-                    || spec.supervision().releasesWhenAllFail()
+                    || spec.supervision().ownership().releasesWhenAllFail()
                     || spec.kind() == SystemSpec.Kind.REPLICATE) {
                 holdDown.end();
                 continue;

@@ -193,7 +193,7 @@ final class RunResults {
                         count,
                         version,
                         now.plus(RESET_AFTER)
-                                .plus(spec.supervision().checkInterval())
+                                .plus(spec.supervision().verification().interval())
                                 .plus(spec.totalTimeout())
                                 .plus(spec.retryDelay())));
         boolean last = count > (holding.resourceAgent().step() == Step.JOB ? spec.retries() : 1);

@@ -68,8 +68,7 @@ public final class StartSweep {
     }
 
     private static Stream<ConfiguredDatum> data(ClusterSpec clusterSpec, SystemSpec spec) {
-        return spec.groups().stream()
-                .flatMap(group -> group.data().stream())
+        return spec.data()
                 .map(datum -> new ConfiguredDatum(clusterSpec.configuration().text(), spec, datum));
     }
 }

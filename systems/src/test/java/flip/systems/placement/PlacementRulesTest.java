@@ -101,7 +101,7 @@ class PlacementRulesTest {
         List<ServerId> to = new Placement(spec, after).owners(0);
         List<ServerId> able = SERVERS.stream()
                 .filter(it -> after.isUp(it)
-                        && !(spec.supervision().releasesWhenAllFail()
+                        && !(spec.supervision().ownership().releasesWhenAllFail()
                                 && after.health(it, "ip").now().isFailed()))
                 .toList();
         if (!Given.placed(document, after).owners().equals(after.owners())) {
@@ -114,7 +114,7 @@ class PlacementRulesTest {
             return Optional.empty();
         }
         HealthCondition owner = after.health(to.get(0), "ip");
-        boolean isManual = spec.supervision().failback().isManual();
+        boolean isManual = spec.supervision().ownership().failback().isManual();
         if (able.stream().anyMatch(it -> after.health(it, "ip").worst().isBetterThan(owner.best()))) {
             return Optional.of("another server is surely better");
         }

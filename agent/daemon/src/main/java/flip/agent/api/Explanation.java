@@ -77,6 +77,7 @@ public record Explanation(
     /** Says why the path that a system follows can get no leader now; empty if it can, or has one. */
     public static Optional<String> whyNoLeader(SystemSpec spec, View view, ElectionReport elections) {
         return spec.supervision()
+                .ownership()
                 .follow()
                 .filter(path ->
                         view.conditions().keySet().stream().allMatch(it -> Leadership.lacksLock(spec, view, it)))
@@ -180,7 +181,8 @@ public record Explanation(
                         .orElse("no server can hold it at the moment");
             }
             if (spec.isFollower()) {
-                return "it follows the leader of " + spec.supervision().follow().orElseThrow();
+                return "it follows the leader of "
+                        + spec.supervision().ownership().follow().orElseThrow();
             }
             if (isReplicated()) {
                 return "it runs on every server of the system that can hold it";
@@ -204,7 +206,7 @@ public record Explanation(
             }
             if (spec.isFollower()) {
                 lines.add("to the next leader of "
-                        + spec.supervision().follow().orElseThrow()
+                        + spec.supervision().ownership().follow().orElseThrow()
                         + ", if its server is healthy");
                 return lines;
             }
@@ -262,8 +264,8 @@ public record Explanation(
             String order = group.movedTo().filter(server::equals).isPresent()
                     ? "`" + ShellQuoting.flip("move", spec.name(), spec.displayName(group.name()), server.value()) + "`"
                     : "`" + ShellQuoting.flip("failback", spec.name()) + "`";
-            boolean isManual = spec.supervision().failback().isManual();
-            String delay = spec.supervision().failback().equals(FailbackPolicy.IMMEDIATE)
+            boolean isManual = spec.supervision().ownership().failback().isManual();
+            String delay = spec.supervision().ownership().failback().equals(FailbackPolicy.IMMEDIATE)
                     ? ""
                     : ", and the `failback` delay is over";
             String wait = isManual ? ", after " + order : delay;

@@ -124,7 +124,7 @@ public final class PlanPreview {
         SortedMap<String, SortedMap<String, List<String>>> systems = new TreeMap<>();
         SortedMap<String, String> follows = new TreeMap<>();
         for (SystemSpec spec : clusterSpec.systems().values()) {
-            spec.supervision().follow().ifPresent(path -> follows.put(spec.name(), path));
+            spec.supervision().ownership().follow().ifPresent(path -> follows.put(spec.name(), path));
             Map<String, ImmutableList<ServerId>> owners = Placement.of(spec, placed);
             SortedMap<String, List<String>> data = new TreeMap<>();
             for (DataGroup group : spec.groups()) {

@@ -20,11 +20,7 @@ public enum Resource {
         if (system.firstStep().step() == Step.JOB) {
             return JOB;
         }
-        return system.groups().stream()
-                        .flatMap(group -> group.data().stream())
-                        .allMatch(datum -> IpAddress.ofDatum(datum.id()).isPresent())
-                ? ADDRESS
-                : DATUM;
+        return system.data().allMatch(datum -> IpAddress.ofDatum(datum.id()).isPresent()) ? ADDRESS : DATUM;
     }
 
     /** Names a datum for people: "address 10.0.0.50", "job backup" or "storage/db". */

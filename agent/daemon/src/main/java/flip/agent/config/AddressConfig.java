@@ -1,9 +1,7 @@
 package flip.agent.config;
 
 import com.google.common.collect.ImmutableList;
-import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
-import com.google.common.collect.Maps;
 import flip.agent.address.AddressOptions;
 import flip.agent.address.AnnounceOptions;
 import flip.agent.address.Route;
@@ -13,7 +11,7 @@ import flip.agent.config.json.CloseMatch;
 import flip.agent.config.json.Json;
 import flip.agent.config.json.ProblemText;
 import flip.agent.config.json.Problems;
-import flip.systems.catalog.Datum;
+import flip.systems.catalog.AddressSettings;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -21,22 +19,8 @@ import java.util.function.Predicate;
 
 /** Check of a config for ip_up and ip_driver. */
 public final class AddressConfig {
-    private static final ConfigKeys CONFIG = new ConfigKeys(
-            "the config for ip_up and ip_driver",
-            ImmutableSortedSet.of(
-                    "interface",
-                    "prefix",
-                    "mac",
-                    "routes",
-                    "rules",
-                    "label",
-                    "scope",
-                    "noprefixroute",
-                    "source",
-                    "announce",
-                    "connections",
-                    "kernel_lease"),
-            ImmutableSortedSet.of());
+    private static final ConfigKeys CONFIG =
+            new ConfigKeys("the config for ip_up and ip_driver", AddressSettings.KEYS, ImmutableSortedSet.of());
 
     private static final ConfigKeys ANNOUNCE = ConfigKeys.keys("announce", "per_second", "refresh", "to");
 
@@ -50,15 +34,6 @@ public final class AddressConfig {
     }
 
     private AddressConfig() {}
-
-    /** Returns the variables of a datum that only a program of the user can be meant to read. */
-    public static ImmutableSortedMap<String, String> userVariables(Datum datum) {
-        return ImmutableSortedMap.copyOf(Maps.filterKeys(datum.environment(), name -> {
-            String key = name.substring(ScriptConfigs.PREFIX.length());
-            // The import marks its groups with "notify".
-            return !CONFIG.known().contains(key) && !key.equals("notify");
-        }));
-    }
 
     /** Checks one config. */
     static void check(Json.ObjectNode config, OtherKeys otherKeys, Problems problems) {

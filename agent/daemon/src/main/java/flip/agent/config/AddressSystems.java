@@ -20,6 +20,7 @@ import flip.agent.config.json.SourcePosition;
 import flip.agent.os.HostSyntax;
 import flip.agent.os.IpAddress;
 import flip.membership.protocol.ServerId;
+import flip.systems.catalog.AddressTools;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.SystemSpec;
 import java.net.Inet4Address;
@@ -43,10 +44,6 @@ import java.util.stream.Stream;
  * <p>Only the file of this server is checked. A configuration that is in force already stays readable.
  */
 final class AddressSystems {
-    private static final Pattern TOOL = Pattern.compile("(.*/)?ip_(up|driver)(\\.sh)?");
-
-    private static final Pattern SHIPPED = Pattern.compile("(.*/)?ip_(up|down|driver)(\\.sh)?");
-
     /** Only digits and dots, or hexadecimal digits with several colons. */
     private static final Pattern MISTYPED_ADDRESS =
             Pattern.compile("\\d*\\.[\\d.]*|(\\p{XDigit}*:){2}[\\p{XDigit}:.]*(%.*)?");
@@ -142,7 +139,7 @@ final class AddressSystems {
                     && spec.find("driver")
                             .or(() -> spec.find("alive"))
                             .flatMap(Json::scalar)
-                            .filter(AddressSystems::isTool)
+                            .filter(AddressTools::acquires)
                             .isPresent()) {
                 int before = uses.size();
                 checkSystem(system.key(), spec, cluster.object("config"));
@@ -154,21 +151,11 @@ final class AddressSystems {
         }
     }
 
-    /** Tells whether a script or driver is one of those that come with flip, for addresses. */
-    static boolean isTool(String name) {
-        return TOOL.matcher(name).matches();
-    }
-
-    /** Like {@link #isTool}, but also true for {@code ip_down}. */
-    static boolean isShipped(String name) {
-        return SHIPPED.matcher(name).matches();
-    }
-
     private static boolean hasUserProgram(Json.ObjectNode spec) {
         return !SupervisionReader.programs(spec).isEmpty()
                 || Stream.of("alive", "down", "driver")
                         .flatMap(key -> spec.find(key).flatMap(Json::scalar).stream())
-                        .anyMatch(name -> !isShipped(name));
+                        .anyMatch(name -> !AddressTools.contains(name));
     }
 
     private OtherKeys otherKeys(String system) {

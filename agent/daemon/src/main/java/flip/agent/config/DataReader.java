@@ -222,7 +222,7 @@ final class DataReader {
                     "The first one is on line " + first.line() + ". Keep one of them.");
             return Optional.empty();
         }
-        return Optional.of(new Datum(id, scriptConfig.json(), scriptConfig.environment(), scriptConfig.fixedJson()));
+        return Optional.of(new Datum(id, scriptConfig.json(), scriptConfig.settings(), scriptConfig.fixedJson()));
     }
 
     private boolean isName(String name, SourcePosition position) {

@@ -173,7 +173,7 @@ public record Guarantees(ImmutableList<String> sentences) {
         if (!spec.supervision().fence().isPresent()) {
             return List.of();
         }
-        String timeout = Durations.spelled(spec.supervision().fenceTimeout());
+        String timeout = Durations.spelled(spec.supervision().fence().timeout());
         return List.of(
                 spec.policy() == SystemSpec.NoQuorumPolicy.STOP
                         ? ("Fencing: a failover waits for the \"fence\" hook. After %s without success,"
@@ -296,7 +296,7 @@ public record Guarantees(ImmutableList<String> sentences) {
     private static boolean hasKernelLease(SystemSpec spec) {
         return spec.firstStep() instanceof ResourceAgent.Driver
                 && WatchedAddresses.isBuiltIn(spec)
-                && ResourceAgentReader.kernelLeases(spec).equals(Set.of(true));
+                && spec.kernelLeases().equals(Set.of(true));
     }
 
     /** States the condition under which scripts release everything in time. They run side by side, up to a limit. */

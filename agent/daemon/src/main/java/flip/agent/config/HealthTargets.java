@@ -40,8 +40,7 @@ final class HealthTargets {
     }
 
     private static void check(Json.ObjectNode written, SystemSpec spec, Problems problems) {
-        Set<IpAddress> moving = spec.groups().stream()
-                .flatMap(group -> group.data().stream())
+        Set<IpAddress> moving = spec.data()
                 .flatMap(datum -> IpAddress.ofDatum(datum.id()).stream())
                 .collect(ImmutableSet.toImmutableSet());
         for (Kind kind : List.of(Kind.HTTP, Kind.TCP, Kind.PING, Kind.COMMAND)) {

@@ -2,6 +2,7 @@ package flip.agent.config;
 
 import flip.agent.address.AddressOptions;
 import flip.agent.os.IpAddress;
+import flip.systems.catalog.AddressSettings;
 import flip.systems.catalog.Datum;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
@@ -34,8 +35,7 @@ final class LingerCheck {
         if (linger.isZero()) {
             return;
         }
-        List<Datum> data =
-                spec.groups().stream().flatMap(it -> it.data().stream()).toList();
+        List<Datum> data = spec.data().toList();
         ofSystem(spec, data.size())
                 .or(() -> data.stream().flatMap(it -> ofAddress(it).stream()).findFirst())
                 .ifPresent(it -> fields.refuse(KEY, it.reason(), it.remedy()));
@@ -82,18 +82,19 @@ final class LingerCheck {
     }
 
     private static Optional<Refusal> ofAddress(Datum datum) {
-        if (!datum.hasKernelLease()) {
+        AddressSettings settings = datum.settings();
+        if (!settings.kernelLease()) {
             return refusal(
                     "linger needs a kernel lease, which %s does not have. Only the kernel can silence a former owner whose driver hangs"
                             .formatted(datum.id()),
                     "Write \"kernel_lease\": true, or remove \"linger\".");
-        } else if (!setting(datum, "routes").isEmpty()
-                || !setting(datum, "rules").isEmpty()) {
+        } else if (!settings.routes().orElse("").isEmpty()
+                || !settings.rules().orElse("").isEmpty()) {
             return refusal(
                     "linger cannot be used with the routes or rules of %s, because they leave with the address while its old connections still need them"
                             .formatted(datum.id()),
                     REMOVE);
-        } else if (setting(datum, "connections").equals(AddressOptions.KEEP_NAT)) {
+        } else if (settings.connections().orElse("").equals(AddressOptions.KEEP_NAT)) {
             return refusal(
                     "linger cannot be used with \"keep-nat\", because both servers would then serve the same connection",
                     "Remove one of the two.");
@@ -107,10 +108,6 @@ final class LingerCheck {
                     "Remove \"linger\", or give that address a system of its own.");
         }
         return Optional.empty();
-    }
-
-    private static String setting(Datum datum, String key) {
-        return datum.environment().getOrDefault(ScriptConfigs.PREFIX + key, "");
     }
 
     private static Optional<Refusal> refusal(String reason, String remedy) {

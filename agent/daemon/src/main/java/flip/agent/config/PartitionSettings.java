@@ -4,6 +4,7 @@ import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import flip.agent.os.IpAddress;
+import flip.systems.catalog.AddressTools;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.Guard;
 import flip.systems.catalog.ResourceAgent;
@@ -83,6 +84,6 @@ final class PartitionSettings {
         return spec.steps().stream()
                 .filter(it -> it.step() == Step.SCRIPTS)
                 .map(it -> it.name(Verb.DOWN))
-                .anyMatch(down -> !AddressSystems.isShipped(down) && !NO_OP_SCRIPTS.contains(down));
+                .anyMatch(down -> !AddressTools.contains(down) && !NO_OP_SCRIPTS.contains(down));
     }
 }

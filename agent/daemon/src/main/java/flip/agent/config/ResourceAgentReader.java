@@ -7,9 +7,8 @@ import flip.agent.config.json.CanonicalJson;
 import flip.agent.config.json.Json;
 import flip.agent.config.json.ProblemText;
 import flip.agent.config.json.SourcePosition;
-import flip.systems.catalog.Datum;
+import flip.systems.catalog.AddressTools;
 import flip.systems.catalog.ResourceAgent;
-import flip.systems.catalog.SystemSpec;
 import java.util.Set;
 
 /** Reads the steps of a system: a driver, {@code alive} and {@code down}, and a job. */
@@ -21,19 +20,6 @@ public final class ResourceAgentReader {
 
     ResourceAgentReader(JsonFields fields) {
         this.fields = fields;
-    }
-
-    /** Tells whether any datum of a system has {@code kernel_lease} on this server. */
-    public static boolean hasKernelLease(SystemSpec spec) {
-        return kernelLeases(spec).contains(true);
-    }
-
-    /** Values of {@code kernel_lease} among the data of a system. A config may override it. */
-    public static Set<Boolean> kernelLeases(SystemSpec spec) {
-        return spec.groups().stream()
-                .flatMap(group -> group.data().stream())
-                .map(Datum::hasKernelLease)
-                .collect(ImmutableSet.toImmutableSet());
     }
 
     boolean isDriver() {
@@ -48,7 +34,7 @@ public final class ResourceAgentReader {
         return fields.object()
                 .find(DRIVER)
                 .flatMap(Json::scalar)
-                .filter(AddressSystems::isTool)
+                .filter(AddressTools::acquires)
                 .isPresent();
     }
 
@@ -57,7 +43,7 @@ public final class ResourceAgentReader {
         boolean isAddress = fields.object()
                 .find(isDriver() ? DRIVER : "alive")
                 .flatMap(Json::scalar)
-                .filter(AddressSystems::isTool)
+                .filter(AddressTools::acquires)
                 .isPresent();
         if (!isAddress) {
             return ImmutableSet.of();
@@ -126,7 +112,7 @@ public final class ResourceAgentReader {
                 : "a \"driver\" in place of \"alive\" and \"down\".";
         fields.require(key, "Write the name of the script that " + verb + " an address, or " + alternative);
         String name = name(key, "Write the name of a script.");
-        if (isDriver() && AddressSystems.isShipped(name)) {
+        if (isDriver() && AddressTools.contains(name)) {
             fields.refuse(
                     key,
                     name + " cannot be used together with a driver, which holds the address itself",

@@ -1,11 +1,12 @@
 package flip.agent.config;
 
 import com.google.common.collect.ImmutableList;
-import com.google.common.collect.ImmutableSortedMap;
 import flip.agent.config.json.CanonicalJson;
 import flip.agent.config.json.Json;
 import flip.agent.config.json.ProblemText;
 import flip.agent.config.json.Problems;
+import flip.systems.catalog.AddressSettings;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -14,7 +15,6 @@ import java.util.regex.Pattern;
 
 /** Makes the configs that scripts get for their data. Their total size is limited. */
 final class ScriptConfigs {
-    static final String PREFIX = "FLIP_CONFIG_";
 
     /**
      * Limit for the merged configs of all systems, and of all data that have their own. The agent's heap of 128 MB
@@ -41,15 +41,14 @@ final class ScriptConfigs {
      *
      * @param merged all that is written
      * @param json the same with its defaults, as text
-     * @param environment a variable for each member, except objects, lists and nulls
+     * @param settings each member, except objects, lists and nulls
      * @param fixedJson the text without the keys that can change in place
      */
-    record ScriptConfig(
-            Json.ObjectNode merged, String json, ImmutableSortedMap<String, String> environment, String fixedJson) {}
+    record ScriptConfig(Json.ObjectNode merged, String json, AddressSettings settings, String fixedJson) {}
 
     ScriptConfig of(Json.ObjectNode merged, UnaryOperator<Json.ObjectNode> defaults, Set<String> changeable) {
         if (characters > MAX_CHARACTERS) { // The problem was reported before.
-            return new ScriptConfig(merged, "{}", ImmutableSortedMap.of(), "{}");
+            return new ScriptConfig(merged, "{}", AddressSettings.of(Map.of()), "{}");
         }
         Json.ObjectNode complete = defaults.apply(merged);
         String json = CanonicalJson.of(complete);
@@ -71,30 +70,31 @@ final class ScriptConfigs {
         return new ScriptConfig(
                 merged,
                 json,
-                environment(complete),
+                settings(complete),
                 fixed.size() == complete.members().size()
                         ? json
                         : CanonicalJson.of(new Json.ObjectNode(complete.position(), fixed)));
     }
 
-    private ImmutableSortedMap<String, String> environment(Json.ObjectNode merged) {
-        TreeMap<String, String> environment = new TreeMap<>();
+    private AddressSettings settings(Json.ObjectNode merged) {
+        TreeMap<String, String> values = new TreeMap<>();
         for (Json.Member member : merged.members()) {
             Optional<String> value = member.value().scalar();
-            String name = PREFIX + NOT_IN_A_NAME.matcher(member.key()).replaceAll("_");
+            String name = NOT_IN_A_NAME.matcher(member.key()).replaceAll("_");
             if (value.isPresent() && value.get().indexOf('\0') >= 0) {
                 problems.error(
                         member.value().position(),
                         "a value in a config must not contain a NUL character, because it cannot be"
                                 + " passed to a script",
                         "");
-            } else if (value.isPresent() && environment.putIfAbsent(name, value.get()) != null) {
+            } else if (value.isPresent() && values.putIfAbsent(name, value.get()) != null) {
                 problems.error(
                         merged.position(),
-                        "two settings of the merged config give scripts the same variable " + name,
+                        "two settings of the merged config give scripts the same variable "
+                                + AddressSettings.VARIABLE_PREFIX + name,
                         "Rename " + ProblemText.quoted(member.key()) + ".");
             }
         }
-        return ImmutableSortedMap.copyOf(environment);
+        return AddressSettings.of(values);
     }
 }

@@ -4,6 +4,7 @@ import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Maps;
 import flip.agent.config.json.Json;
 import flip.agent.config.json.ProblemText;
 import flip.agent.os.HostSyntax;
@@ -45,27 +46,29 @@ final class SupervisionReader {
                     "Remove it.");
         }
         Supervision defaults = Supervision.NONE;
+        ImmutableMap<String, String> restarts = Maps.toMap(List.of("always", "on-failure", "never"), it -> it);
         Supervision written = new Supervision(
                 health(),
-                fields.choice("when_all_fail", ImmutableMap.of("keep", false, "release", true))
-                        .orElse(false),
-                failback(),
-                program(fields, "check"),
-                fields.duration("check_interval", MIN_DURATION).orElse(defaults.checkInterval()),
-                program(fields, "run"),
-                fields.choice(
-                                "restart",
-                                ImmutableMap.of("always", "always", "on-failure", "on-failure", "never", "never"))
-                        .orElse(defaults.restart()),
-                program(fields, "change"),
-                program(fields, "notify"),
-                fence(),
-                fields.duration("fence_timeout", MIN_DURATION).orElse(defaults.fenceTimeout()),
-                Optional.empty(),
-                scriptTimeout(),
-                user(fields, List.of("alive", "check", "run")),
-                fields.flag("ping_check").orElse(defaults.pingCheck()),
-                fields.duration(LingerCheck.KEY, Duration.ZERO).orElse(defaults.linger()));
+                new Supervision.Ownership(
+                        fields.choice("when_all_fail", ImmutableMap.of("keep", false, "release", true))
+                                .orElse(false),
+                        failback(),
+                        Optional.empty()),
+                new Supervision.Verification(
+                        program(fields, "check"),
+                        fields.duration("check_interval", MIN_DURATION)
+                                .orElse(defaults.verification().interval()),
+                        fields.flag("ping_check").orElse(defaults.verification().ping())),
+                new Supervision.Job(
+                        program(fields, "run"),
+                        fields.choice("restart", restarts).orElse(defaults.job().restart())),
+                new Supervision.Hooks(program(fields, "change"), program(fields, "notify")),
+                new Supervision.Fencing(
+                        fence(),
+                        fields.duration("fence_timeout", MIN_DURATION)
+                                .orElse(defaults.fence().timeout())),
+                new Supervision.Execution(scriptTimeout(), user(fields, List.of("alive", "check", "run"))),
+                fields.duration("linger", Duration.ZERO).orElse(defaults.linger()));
         return follow(kind).map(written::following).orElse(written);
     }
 
@@ -264,7 +267,7 @@ final class SupervisionReader {
             case TCP -> "Write a host and a port, such as \"127.0.0.1:443\" or \"[::1]:443\".";
             case PING -> "Write an address, such as \"10.0.0.1\".";
             case FILE -> "Write an absolute path.";
-            default -> "Write its name, without a directory.";
+            case PROCESS, COMMAND, INTERFACE, PLUGIN -> "Write its name, without a directory.";
         };
         Optional<String> target = check.text(kind.key(), remedy);
         if (target.isPresent() && !isTarget(kind, target.get())) {
@@ -283,7 +286,7 @@ final class SupervisionReader {
             case TCP -> text.matches("[^/?#]+:\\d+") && isUrl("tcp://" + text);
             case PING -> HostSyntax.fault(text).isEmpty();
             case FILE -> text.matches("/\\P{Cntrl}+");
-            default -> text.matches("[^/\\p{Cntrl}]+");
+            case PROCESS, COMMAND, INTERFACE, PLUGIN -> text.matches("[^/\\p{Cntrl}]+");
         };
     }
 

@@ -149,7 +149,7 @@ final class SystemsReader {
         }
         Supervision supervision = new SupervisionReader(fields).read(kind);
         Duration handoverTimeout =
-                supervision.scriptTimeout().orElse(Duration.ZERO).plusSeconds(30);
+                supervision.execution().scriptTimeout().orElse(Duration.ZERO).plusSeconds(30);
         ImmutableList<ResourceAgent> steps = agentReader.read();
         SystemSpec.Conflict conflict = fields.choice("conflict", CONFLICTS).orElse(SystemSpec.Conflict.YIELD);
         SystemSpec spec = new SystemSpec(

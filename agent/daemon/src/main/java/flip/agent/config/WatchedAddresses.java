@@ -7,6 +7,8 @@ import com.google.gson.JsonParser;
 import flip.agent.address.VirtualMac;
 import flip.agent.os.IpAddress;
 import flip.membership.protocol.ServerId;
+import flip.systems.catalog.AddressSettings;
+import flip.systems.catalog.AddressTools;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.Datum;
@@ -16,33 +18,24 @@ import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
 import java.net.InetAddress;
 import java.util.Collection;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Selects the data that the address watch observes: addresses on an interface with other hosts, which only one server
  * may hold at a time.
  */
 public final class WatchedAddresses {
-    private static final String INTERFACE = ScriptConfigs.PREFIX + "interface";
-    private static final String MAC = ScriptConfigs.PREFIX + "mac";
-    private static final String ROUTES = ScriptConfigs.PREFIX + "routes";
-
     /** Interfaces without other hosts. */
     private static final ImmutableSet<String> LOOPBACKS = ImmutableSet.of("lo", "lo0");
 
     private WatchedAddresses() {}
 
     /** Tells whether a datum is an address that the watch observes. */
-    public static boolean isWatched(SystemSpec.Kind kind, String datum, Map<String, String> environment) {
-        @Nullable String interfaceName = environment.get(INTERFACE);
+    public static boolean isWatched(SystemSpec.Kind kind, String datum, AddressSettings settings) {
         return kind != SystemSpec.Kind.REPLICATE
-                && interfaceName != null
-                && !isLoopback(interfaceName)
+                && settings.interfaceName().filter(it -> !isLoopback(it)).isPresent()
                 && IpAddress.ofDatum(datum).isPresent();
     }
 
@@ -96,12 +89,11 @@ public final class WatchedAddresses {
             for (DataGroup group : spec.groups()) {
 
                 for (Datum datum : Iterables.filter(group.data(), it -> isWatched(spec, it))) {
-                    String interfaceName = String.valueOf(datum.environment().get(INTERFACE));
+                    String interfaceName = datum.settings().interfaceName().orElseThrow();
                     InetAddress address = address(datum);
                     DatumName name = new DatumName(spec.name(), datum.id());
-                    boolean routed = datum.environment().containsKey(ROUTES);
-                    Optional<VirtualMac> mac =
-                            Optional.ofNullable(datum.environment().get(MAC)).flatMap(VirtualMac::parse);
+                    boolean routed = datum.settings().routes().isPresent();
+                    Optional<VirtualMac> mac = datum.settings().mac().flatMap(VirtualMac::parse);
                     all.add(new Watched(
                             name, group.name(), interfaceName, address, ours, routed, mac, datum.configJson()));
                 }
@@ -112,7 +104,7 @@ public final class WatchedAddresses {
 
     /** Tells whether a script or driver that comes with flip holds the addresses of a system. */
     public static boolean isBuiltIn(SystemSpec spec) {
-        return AddressSystems.isTool(spec.firstStep().name(Verb.ALIVE));
+        return AddressTools.acquires(spec.firstStep().name(Verb.ALIVE));
     }
 
     /**
@@ -122,8 +114,8 @@ public final class WatchedAddresses {
     public static boolean isYieldedByWatch(SystemSpec.Conflict conflict, ResourceAgent holder) {
         return conflict == SystemSpec.Conflict.YIELD
                 && holder instanceof ResourceAgent.Scripts scripts
-                && AddressSystems.isTool(scripts.alive())
-                && AddressSystems.isShipped(scripts.down());
+                && AddressTools.acquires(scripts.alive())
+                && AddressTools.contains(scripts.down());
     }
 
     /** Returns a config for the watch. For a program of the user, {@code mac} names no link of flip. */
@@ -150,7 +142,7 @@ public final class WatchedAddresses {
     public static ImmutableSet<DatumName> yielding(ClusterSpec clusterSpec) {
         return clusterSpec.systems().values().stream()
                 .filter(spec -> spec.conflict() == SystemSpec.Conflict.YIELD)
-                .flatMap(spec -> data(spec).stream()
+                .flatMap(spec -> spec.data()
                         .filter(datum -> isWatched(spec, datum))
                         .map(datum -> new DatumName(spec.name(), datum.id())))
                 .collect(ImmutableSet.toImmutableSet());
@@ -167,7 +159,7 @@ public final class WatchedAddresses {
 
     /** The watched addresses of a system. */
     public static ImmutableSet<InetAddress> of(SystemSpec spec) {
-        return data(spec).stream()
+        return spec.data()
                 .filter(datum -> isWatched(spec, datum))
                 .map(WatchedAddresses::address)
                 .collect(ImmutableSet.toImmutableSet());
@@ -175,8 +167,8 @@ public final class WatchedAddresses {
 
     /** Interfaces that the data of a system name. */
     public static ImmutableSet<String> interfaces(SystemSpec spec) {
-        return data(spec).stream()
-                .flatMap(datum -> Optional.ofNullable(datum.environment().get(INTERFACE)).stream())
+        return spec.data()
+                .flatMap(datum -> datum.settings().interfaceName().stream())
                 .collect(ImmutableSet.toImmutableSet());
     }
 
@@ -184,9 +176,9 @@ public final class WatchedAddresses {
     public static Set<String> withSharedNeighbours(ClusterSpec clusterSpec) {
         Set<String> interfaces = new TreeSet<>();
         for (SystemSpec spec : clusterSpec.systems().values()) {
-            for (Datum datum : data(spec)) {
+            for (Datum datum : spec.data().toList()) {
                 if (datum.configJson().contains("\"arp-cache\"") && isWatched(spec, datum)) {
-                    interfaces.add(String.valueOf(datum.environment().get(INTERFACE)));
+                    interfaces.add(datum.settings().interfaceName().orElseThrow());
                 }
             }
         }
@@ -197,19 +189,15 @@ public final class WatchedAddresses {
     public static boolean isAnyOf(ClusterSpec clusterSpec, ServerId self) {
         return clusterSpec.systems().values().stream()
                 .filter(spec -> spec.servers().contains(self))
-                .anyMatch(spec -> data(spec).stream().anyMatch(datum -> isWatched(spec, datum)));
+                .anyMatch(spec -> spec.data().anyMatch(datum -> isWatched(spec, datum)));
     }
 
     /** Tells whether all data of a system are watched addresses. */
     static boolean isAll(SystemSpec spec) {
-        return data(spec).stream().allMatch(datum -> isWatched(spec, datum));
+        return spec.data().allMatch(datum -> isWatched(spec, datum));
     }
 
     private static boolean isWatched(SystemSpec spec, Datum datum) {
-        return isWatched(spec.kind(), datum.id(), datum.environment());
-    }
-
-    private static List<Datum> data(SystemSpec spec) {
-        return spec.groups().stream().map(DataGroup::data).flatMap(List::stream).toList();
+        return isWatched(spec.kind(), datum.id(), datum.settings());
     }
 }

@@ -161,10 +161,7 @@ final class WitnessReader {
 
     private Stream<InetAddress> ownAddresses() {
         Stream<String> hosts = servers.stream().flatMap(it -> it.server().hosts().stream());
-        Stream<String> data = systems.stream()
-                .flatMap(spec -> spec.groups().stream())
-                .flatMap(group -> group.data().stream())
-                .map(datum -> datum.id());
+        Stream<String> data = systems.stream().flatMap(spec -> spec.data()).map(datum -> datum.id());
         return Stream.concat(hosts, data)
                 .flatMap(it -> IpAddress.ofDatum(it).stream())
                 .map(IpAddress::inetAddress);

@@ -5,6 +5,7 @@ import flip.agent.api.Problem;
 import flip.agent.script.ProcessThreads;
 import flip.agent.script.ScriptResolver;
 import flip.agent.telemetry.Events;
+import flip.systems.catalog.AddressTools;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.diagnosis.ProblemCode;
 import flip.systems.event.Event;
@@ -197,7 +198,7 @@ public final class DriverRegistry implements AutoCloseable {
     private synchronized Optional<Supervisor<Driver>> addressDriver() {
         return demand.stream()
                 .flatMap(it -> it.names().stream())
-                .filter(name -> name.contains("ip_driver"))
+                .filter(AddressTools::isDriver)
                 .findFirst()
                 .map(this::supervisorOf);
     }

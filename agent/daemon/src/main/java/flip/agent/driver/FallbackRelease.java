@@ -1,6 +1,5 @@
 package flip.agent.driver;
 
-import flip.systems.catalog.Datum;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Verb;
 import flip.systems.event.Run;
@@ -92,7 +91,7 @@ final class FallbackRelease {
     /** Returns whether the process may hold something, and all of that has {@code kernel_lease}. */
     boolean isAllUnderKernelLease() {
         return !maybeHeld.isEmpty()
-                && maybeHeld.values().stream().allMatch(it -> Datum.hasKernelLease(it.environment()));
+                && maybeHeld.values().stream().allMatch(it -> it.settings().kernelLease());
     }
 
     /** Returns whether this run can be carried out without a process. */

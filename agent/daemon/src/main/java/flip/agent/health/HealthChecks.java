@@ -62,7 +62,7 @@ public final class HealthChecks {
                 // A program without arguments gets the datum.
                 case COMMAND ->
                     check.words().size() == 1 || check.words().stream().anyMatch(SYSTEM_VARIABLE.asPredicate());
-                default -> false;
+                case HTTP, TCP, PROCESS, PING, FILE, INTERFACE -> false;
             };
             return new Key(
                     check.withoutThresholds(),
@@ -191,7 +191,7 @@ public final class HealthChecks {
         return switch (check.kind()) {
             case COMMAND -> () -> command(key, subscribers.systems());
             case PLUGIN -> () -> context.plugins().failure(check.target(), key.system(), check.timeout());
-            default -> new BuiltInCheck(check)::failure;
+            case HTTP, TCP, PROCESS, PING, FILE, INTERFACE -> new BuiltInCheck(check)::failure;
         };
     }
 

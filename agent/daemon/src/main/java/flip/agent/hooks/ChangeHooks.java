@@ -53,7 +53,7 @@ final class ChangeHooks {
             if (context.plan().owners(name).contains(context.self()) == isHeld.test(name)) {
                 context.plan()
                         .configured(name)
-                        .filter(it -> it.spec().supervision().change().isPresent())
+                        .filter(it -> it.spec().supervision().hooks().change().isPresent())
                         .ifPresent(it -> run(it, next.getValue()));
                 all.remove();
             }
@@ -65,7 +65,7 @@ final class ChangeHooks {
         running.add(spec.name());
         context.then(
                 context.run(
-                        spec.supervision().change(),
+                        spec.supervision().hooks().change(),
                         Optional.empty(),
                         "change",
                         spec.name(),

@@ -55,13 +55,14 @@ final class DatumChecks {
     private Optional<ConfiguredDatum> checked(DatumName name, long run) {
         return context.plan()
                 .configured(name)
-                .filter(it -> it.spec().supervision().check().isPresent() && Objects.equals(held.get(name), run));
+                .filter(it -> it.spec().supervision().verification().check().isPresent()
+                        && Objects.equals(held.get(name), run));
     }
 
     private void schedule(DatumName name, long run) {
         Optional<ConfiguredDatum> datum = checked(name, run);
         if (datum.isPresent() && scheduled.add(run)) {
-            context.schedule(datum.get().spec().supervision().checkInterval(), () -> check(name, run));
+            context.schedule(datum.get().spec().supervision().verification().interval(), () -> check(name, run));
         }
     }
 
@@ -80,8 +81,8 @@ final class DatumChecks {
         SystemSpec spec = datum.get().spec();
         context.then(
                 context.run(
-                        spec.supervision().check(),
-                        spec.supervision().user(),
+                        spec.supervision().verification().check(),
+                        spec.supervision().execution().user(),
                         "check",
                         name.system(),
                         datum.get().datum(),

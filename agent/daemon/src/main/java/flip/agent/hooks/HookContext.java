@@ -1,7 +1,6 @@
 package flip.agent.hooks;
 
 import com.google.common.collect.ImmutableSortedMap;
-import flip.agent.config.AddressConfig;
 import flip.agent.os.Latency;
 import flip.agent.os.Threads;
 import flip.agent.plugins.Plugins;
@@ -72,7 +71,7 @@ public record HookContext(
 
     /** The variables of a system that a shared health check gets. Systems share a command only if these are equal. */
     public static ImmutableSortedMap<String, String> sharedVariables(SystemSpec spec) {
-        return AddressConfig.userVariables(firstDatum(spec));
+        return firstDatum(spec).settings().userVariables();
     }
 
     /** Runs a program with the variables of a script. Checks run too often for the log. */

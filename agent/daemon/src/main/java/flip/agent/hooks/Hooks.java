@@ -136,7 +136,7 @@ public final class Hooks {
     }
 
     private void notifyIfMoved(PlacedGroup placed) {
-        boolean hook = placed.spec().supervision().change().isPresent()
+        boolean hook = placed.spec().supervision().hooks().change().isPresent()
                 && placed.spec().servers().contains(context.self());
         if (!hook && !context.plugins().isAnyListener()) {
             return;
@@ -169,9 +169,9 @@ public final class Hooks {
     private Future<?> fence(Fence fence) {
         SystemSpec spec = Objects.requireNonNull(context.plan().systems().get(fence.system()));
         Datum first = context.firstDatum(spec.name());
-        Datum target = new Datum(fence.server().value(), first.configJson(), first.environment());
+        Datum target = new Datum(fence.server().value(), first.configJson(), first.settings(), first.configJson());
         CompletableFuture<RunOutcome> run = context.run(
-                spec.supervision().fence(),
+                spec.supervision().fence().program(),
                 Optional.empty(),
                 "fence",
                 spec.name(),

@@ -142,7 +142,7 @@ public final class NotifyHooks {
                 .buildOrThrow();
         String label = EVENT + " " + change.state().word();
         CompletableFuture<RunOutcome> run = programs.run(
-                spec.supervision().notifyHook(),
+                spec.supervision().hooks().notifyHook(),
                 Optional.empty(),
                 first,
                 variables,

@@ -4,7 +4,6 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedSet;
 import flip.agent.api.Problem;
-import flip.agent.config.ResourceAgentReader;
 import flip.agent.driver.DriverStatus;
 import flip.agent.os.Account;
 import flip.agent.os.Interfaces;
@@ -345,7 +344,11 @@ public final class HostMonitor implements AutoCloseable {
         Set<String> unusable = new TreeSet<>(facts.disconnected().keySet());
         for (SystemSpec system : spec.systems().values()) {
             if (system.servers().contains(self)
-                    && !system.supervision().user().map(this::isUsable).orElse(true)) {
+                    && !system.supervision()
+                            .execution()
+                            .user()
+                            .map(this::isUsable)
+                            .orElse(true)) {
                 unusable.add(system.name());
             }
         }
@@ -388,7 +391,7 @@ public final class HostMonitor implements AutoCloseable {
                     && spec.kind() != SystemSpec.Kind.REPLICATE
                     && spec.servers().contains(self)
                     && (!state.isReady() || state.lacksKernelLeases())
-                    && ResourceAgentReader.hasKernelLease(spec)) {
+                    && spec.hasKernelLease()) {
                 defects.add(new Defect(
                         spec.name(),
                         state.isReady() ? Kind.NO_KERNEL_LEASE : Kind.KERNEL_LEASE_UNKNOWN,

@@ -123,6 +123,7 @@ final class FailoverTexts {
 
     private static String successorAdvice(SystemSpec spec) {
         return spec.supervision()
+                .ownership()
                 .follow()
                 .map(path -> "The downtime includes the wait for a leader of " + path + " on a healthy server.")
                 .orElse(

@@ -2,7 +2,7 @@ package flip.agent.runtime;
 
 import flip.agent.helper.jobs.JobSpec;
 import flip.agent.os.Account;
-import flip.systems.catalog.Supervision;
+import flip.systems.catalog.RunAs;
 import flip.systems.event.Run;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Makes the requests for the driver of jobs. */
 final class JobRequests {
@@ -20,16 +21,18 @@ final class JobRequests {
     private JobRequests() {}
 
     /** The request that starts a job with this file. Waits for the lookup of its user, and throws if that fails. */
-    static Run alive(Run run, Path file, Supervision job) throws IOException {
+    static Run alive(Run run, Path file) throws IOException {
         List<String> command = new ArrayList<>(List.of(file.toString()));
-        command.addAll(job.run().arguments());
+        command.addAll(run.supervision().job().run().arguments());
         Map<String, String> environment = new HashMap<>(run.environment());
-        if (job.user().isPresent()) {
-            Account account = Account.forLaunch(job.user().get().toString());
+        Optional<RunAs> user = run.supervision().execution().user();
+        if (user.isPresent()) {
+            Account account = Account.forLaunch(user.get().toString());
             command = account.command(command);
             environment.putAll(account.environment());
         }
-        return with(run, new JobSpec(command, environment, job.restart(), run.limit()).toJson());
+        return with(
+                run, new JobSpec(command, environment, run.supervision().job().restart(), run.limit()).toJson());
     }
 
     /** The request that ends a job. */

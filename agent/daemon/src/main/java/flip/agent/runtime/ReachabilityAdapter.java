@@ -159,7 +159,8 @@ final class ReachabilityAdapter implements NodeAdapter {
                 .filter(it -> Objects.requireNonNull(
                                 spec.systems().get(it.name().system()))
                         .supervision()
-                        .pingCheck())
+                        .verification()
+                        .ping())
                 .limit(MAX_ADDRESSES)
                 .forEach(it -> addresses.put(it.name(), it.address()));
     }

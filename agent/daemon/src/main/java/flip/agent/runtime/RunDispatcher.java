@@ -7,7 +7,6 @@ import flip.agent.script.ScriptResolver.Found;
 import flip.systems.Node;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ResourceAgent;
-import flip.systems.catalog.Supervision;
 import flip.systems.catalog.Verb;
 import flip.systems.event.Event;
 import flip.systems.event.Run;
@@ -93,8 +92,9 @@ final class RunDispatcher implements NodeAdapter {
 
     private void lookForProgram(Run run) {
         String late = "the directory of "
-                + run.supervision().run().name()
+                + run.supervision().job().run().name()
                 + run.supervision()
+                        .execution()
                         .user()
                         .map(user -> ", or the lookup of user " + user + ",")
                         .orElse("")
@@ -112,11 +112,10 @@ final class RunDispatcher implements NodeAdapter {
     }
 
     private PreparedJob prepareJob(Run run) {
-        Supervision job = run.supervision();
-        Found found = services.programs().find(job.run());
+        Found found = services.programs().find(run.supervision().job().run());
         try {
             return found instanceof Found.Script script
-                    ? new PreparedJob(JobRequests.alive(run, script.file(), job), Optional.empty())
+                    ? new PreparedJob(JobRequests.alive(run, script.file()), Optional.empty())
                     : PreparedJob.refused(run, ((Found.Missing) found).reason());
         } catch (IOException e) {
             return PreparedJob.refused(run, String.valueOf(e.getMessage()));

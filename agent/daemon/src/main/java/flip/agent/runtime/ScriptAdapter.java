@@ -58,7 +58,7 @@ public final class ScriptAdapter {
                                 run.limit(),
                                 run.verb() == Verb.DOWN,
                                 run.verb() == Verb.ALIVE ? leaseLeft : ScriptRun.NO_LEASE,
-                                run.supervision().user()),
+                                run.supervision().execution().user()),
                         line -> Events.scriptSaid(run.system(), run.datum(), run.script(), line))
                 .exceptionally(fault -> new RunOutcome.Failed(Duration.ZERO, "the run failed inside flip: " + fault))
                 .thenAccept(outcome -> ended.accept(run.id(), outcome)));

@@ -135,8 +135,7 @@ final class SlowReleases implements NodeAdapter, AutoCloseable {
                 || system.firstStep().step() == Step.JOB) {
             return Stream.of();
         }
-        return system.groups().stream()
-                .flatMap(group -> group.data().stream())
+        return system.data()
                 .filter(datum -> system.isLaterStep(Step.SCRIPTS) || !datum.hasKernelLease())
                 .map(datum -> new DatumName(system.name(), datum.id()));
     }

@@ -186,7 +186,7 @@ final class WatchAdapter implements NodeAdapter {
         return Optional.ofNullable(clusterSpec.systems().get(run.system()))
                 .filter(spec -> !spec.isLaterStep(run.step()))
                 .map(SystemSpec::kind)
-                .filter(kind -> WatchedAddresses.isWatched(kind, run.datum(), run.environment()))
+                .filter(kind -> WatchedAddresses.isWatched(kind, run.datum(), run.settings()))
                 .isPresent();
     }
 

@@ -186,15 +186,15 @@ class DocumentCompatibilityTest {
             facts.add(name
                     + " supervises "
                     + List.of(
-                            more.releasesWhenAllFail(),
+                            more.ownership().releasesWhenAllFail(),
                             // The frozen samples show "manual" as minus one second.
-                            more.failback() instanceof FailbackPolicy.Automatic automatic
+                            more.ownership().failback() instanceof FailbackPolicy.Automatic automatic
                                     ? automatic.delay()
                                     : Duration.ofSeconds(-1),
-                            more.checkInterval(),
-                            more.restart(),
-                            more.fenceTimeout(),
-                            more.follow().orElse("")));
+                            more.verification().interval(),
+                            more.job().restart(),
+                            more.fence().timeout(),
+                            more.ownership().follow().orElse("")));
             if (it.lingers()) {
                 facts.add(name + " lingers for " + it.supervision().linger());
             }

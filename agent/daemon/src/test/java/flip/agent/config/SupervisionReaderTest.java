@@ -76,8 +76,8 @@ class SupervisionReaderTest {
 
         SystemSpec spec = Fixtures.clusterSpec(text).systems().values().asList().get(0);
 
-        assertThat(spec.supervision().follow()).hasValue("/db");
-        assertThat(spec.supervision().releasesWhenAllFail()).isTrue();
+        assertThat(spec.supervision().ownership().follow()).hasValue("/db");
+        assertThat(spec.supervision().ownership().releasesWhenAllFail()).isTrue();
         assertThat(spec.policy()).isEqualTo(SystemSpec.NoQuorumPolicy.STOP);
     }
 
@@ -86,9 +86,9 @@ class SupervisionReaderTest {
         Supervision read =
                 read("'when_all_fail': 'release', 'restart': 'never', 'fence': 'off', 'fence_timeout': '7 s'");
 
-        assertThat(read.releasesWhenAllFail()).isTrue();
-        assertThat(read.restart()).isEqualTo("never");
-        assertThat(read.fenceTimeout()).hasSeconds(7);
+        assertThat(read.ownership().releasesWhenAllFail()).isTrue();
+        assertThat(read.job().restart()).isEqualTo("never");
+        assertThat(read.fence().timeout()).hasSeconds(7);
     }
 
     @Test
@@ -138,8 +138,8 @@ class SupervisionReaderTest {
         try (ProgramRunner runner = ProgramRunner.ofFile(own, folder)) {
             for (int tries = 0; tries < 10; tries++) {
                 runner.run(
-                                spec.supervision().check(),
-                                spec.supervision().user(),
+                                spec.supervision().verification().check(),
+                                spec.supervision().execution().user(),
                                 spec.groups().get(0).data().get(0),
                                 Map.of("FLIP_EVENT", "check"),
                                 spec.timeout(),
@@ -156,7 +156,7 @@ class SupervisionReaderTest {
     void aSystemAndACheckEachHaveTheirOwnUser() {
         Supervision read = read("'user': 'app', 'health': [{'command': 'a', 'user': 'db:adm'}, {'command': 'b'}]");
 
-        assertThat(read.user()).contains(new RunAs("app", Optional.empty()));
+        assertThat(read.execution().user()).contains(new RunAs("app", Optional.empty()));
         assertThat(read.health().get(0).user()).contains(new RunAs("db", Optional.of("adm")));
         assertThat(read.health().get(1).user()).isEmpty();
     }

@@ -54,16 +54,14 @@ class SystemsReaderTest {
         SystemSpec system = system(file(keys));
 
         assertThat(system.policy()).isEqualTo(policy);
-        assertThat(ResourceAgentReader.kernelLeases(system)).containsExactly(leased);
+        assertThat(system.kernelLeases()).containsExactly(leased);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"'interface': 'lo'", "'interface': 'lo0'", "'kernel_lease': false"})
     void theDefaultKernelLeaseIsDecidedForEachDatumAndServer(String config) {
-        assertThat(ResourceAgentReader.kernelLeases(system(file(DRIVER, "$datum", config))))
-                .containsExactly(true, false);
-        assertThat(ResourceAgentReader.kernelLeases(system(file(DRIVER, "$server", config))))
-                .containsExactly(false);
+        assertThat(system(file(DRIVER, "$datum", config)).kernelLeases()).containsExactly(true, false);
+        assertThat(system(file(DRIVER, "$server", config)).kernelLeases()).containsExactly(false);
     }
 
     @ParameterizedTest

@@ -18,6 +18,7 @@ import flip.agent.config.WatchedAddresses;
 import flip.agent.config.json.Problem;
 import flip.agent.control.file.StartSettings;
 import flip.agent.health.BuiltInCheck;
+import flip.systems.catalog.AddressTools;
 import flip.systems.catalog.HealthCheck;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
@@ -209,7 +210,7 @@ public final class DoctorCommand implements Callable<Integer> {
 
     private static boolean usesOurTools(SystemSpec spec) {
         return WatchedAddresses.isBuiltIn(spec)
-                || spec.firstStep().name(Verb.DOWN).contains("ip_down");
+                || AddressTools.isDown(spec.firstStep().name(Verb.DOWN));
     }
 
     /** Only the running agent knows whether its HTTP port, certificate and syslog work. */

@@ -1,6 +1,5 @@
 package flip.agent.cli.doctor;
 
-import flip.agent.config.ResourceAgentReader;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.SystemSpec;
 import java.io.IOException;
@@ -53,8 +52,7 @@ final class HostCheck {
         String consequence = "without the helper, neighbours may take minutes to find an address";
         return systems.stream()
                 .filter(spec -> !(spec.firstStep() instanceof ResourceAgent.Driver))
-                .flatMap(spec -> spec.groups().stream())
-                .flatMap(group -> group.data().stream())
+                .flatMap(spec -> spec.data())
                 .map(datum -> datum.id().contains(":"))
                 .distinct()
                 .map(isIpv6 -> isIpv6
@@ -82,7 +80,7 @@ final class HostCheck {
         Finding tool = hasDriver
                 ? program(
                         "nft",
-                        systems.stream().anyMatch(ResourceAgentReader::hasKernelLease),
+                        systems.stream().anyMatch(SystemSpec::hasKernelLease),
                         "there is no kernel lease, and packets still arrive while an" + " address is released",
                         "nftables")
                 : program("ss", false, "old connections are not reset when an address moves", "iproute2");

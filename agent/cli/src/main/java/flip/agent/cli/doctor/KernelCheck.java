@@ -2,7 +2,6 @@ package flip.agent.cli.doctor;
 
 import com.google.common.primitives.Longs;
 import flip.agent.address.VirtualMac;
-import flip.agent.config.ResourceAgentReader;
 import flip.agent.config.WatchedAddresses;
 import flip.agent.helper.driver.LingerTables;
 import flip.agent.helper.driver.PacketFilter;
@@ -41,7 +40,7 @@ final class KernelCheck {
 
     static List<Finding> findings(List<SystemSpec> systems, ServerId self) {
         List<Finding> findings = new ArrayList<>();
-        if (systems.stream().anyMatch(ResourceAgentReader::hasKernelLease)) {
+        if (systems.stream().anyMatch(SystemSpec::hasKernelLease)) {
             findings.add(lease());
         }
         if (systems.stream().anyMatch(SystemSpec::lingers)) {

@@ -2,6 +2,7 @@ package flip.agent.cli.doctor;
 
 import flip.agent.config.Settings;
 import flip.agent.os.FileAccess;
+import flip.systems.catalog.AddressTools;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,7 +36,7 @@ final class SandboxCheck {
                 && !Files.exists(settings.pluginsDir())
                 && settings.clusterSpec().systems().values().stream()
                         .flatMap(spec -> spec.resourceAgentNames().stream())
-                        .allMatch("ip_driver"::equals);
+                        .allMatch(AddressTools::isDriver);
         return new SandboxCheck(runsOnlyIpDriver, written);
     }
 

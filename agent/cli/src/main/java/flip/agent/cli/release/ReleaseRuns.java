@@ -167,6 +167,6 @@ final class ReleaseRuns implements AutoCloseable {
                 system.timeout(scripts.step()),
                 true,
                 ScriptRun.NO_LEASE,
-                system.supervision().user());
+                system.supervision().execution().user());
     }
 }

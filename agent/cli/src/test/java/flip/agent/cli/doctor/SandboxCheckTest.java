@@ -41,6 +41,13 @@ class SandboxCheckTest {
         assertThat(checkOf(system).findings(UNIT, SHIPPED)).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"ip_driver.sh", "/usr/share/flip/scripts/ip_driver.sh"})
+    void theDropInIsMentionedForEachSpellingOfTheDriver(String name) {
+        assertThat(checkOf(DRIVER.replace("ip_driver", name)).findings(UNIT, SHIPPED))
+                .hasSize(1);
+    }
+
     @Test
     void theDropInIsNotMentionedWithoutAUnitOrWhereItWouldStopTheAgent() {
         assertThat(checkOf(DRIVER).findings(UNIT, "LoadState=not-found\nProtectSystem=no"))

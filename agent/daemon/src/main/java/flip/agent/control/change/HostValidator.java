@@ -174,7 +174,7 @@ public record HostValidator(
         ImmutableSet.Builder<RunAs> users = ImmutableSet.builder();
         for (SystemSpec spec : of.systems().values()) {
             if (spec.servers().contains(self())) {
-                spec.supervision().user().ifPresent(users::add);
+                spec.supervision().execution().user().ifPresent(users::add);
                 spec.supervision().health().forEach(check -> check.user().ifPresent(users::add));
             }
         }

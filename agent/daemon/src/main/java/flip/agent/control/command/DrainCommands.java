@@ -308,7 +308,7 @@ final class DrainCommands implements CommandHandler {
 
     /** Says what would return to an undrained server if the system did not have {@code "failback": "manual"}. */
     private static Optional<String> whatStays(SystemSpec spec, View view, ServerId server) {
-        if (!spec.supervision().failback().isManual()
+        if (!spec.supervision().ownership().failback().isManual()
                 || spec.followsRole()
                 || spec.kind() == SystemSpec.Kind.REPLICATE) {
             return Optional.empty();

@@ -314,7 +314,7 @@ final class HandoverMonitor {
         Set<ServerId> servers = handover.document().configuration().roster().ids();
         Stopwatch watch = Stopwatch.createStarted();
         for (SystemSpec spec : handover.leaderless()) {
-            String path = spec.supervision().follow().orElseThrow();
+            String path = spec.supervision().ownership().follow().orElseThrow();
             Duration timeout = baseTimeout.plus(elections
                     .lock(path)
                     .filter(it -> !servers.contains(new ServerId(it.server())))

@@ -77,9 +77,9 @@ final class MoveText {
     static List<String> followerWarnings(List<Move> moves, ClusterSpec before, ClusterSpec next) {
         List<String> warnings = new ArrayList<>();
         for (SystemSpec spec : next.systems().values()) {
-            Optional<String> path = spec.supervision().follow();
+            Optional<String> path = spec.supervision().ownership().follow();
             Optional<String> formerPath = Optional.ofNullable(before.systems().get(spec.name()))
-                    .flatMap(it -> it.supervision().follow());
+                    .flatMap(it -> it.supervision().ownership().follow());
             SystemSpec former = before.systems().get(spec.name());
             if (spec.hasRoleCheck() != (former != null && former.hasRoleCheck())) {
                 warnings.add("after this change, system "

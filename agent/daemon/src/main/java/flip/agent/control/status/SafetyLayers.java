@@ -3,7 +3,6 @@ package flip.agent.control.status;
 import com.google.common.base.Splitter;
 import flip.agent.api.StatusReport.DriverReport;
 import flip.agent.api.StatusReport.LayersReport;
-import flip.agent.config.ResourceAgentReader;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ResourceAgent;
@@ -58,7 +57,7 @@ final class SafetyLayers {
 
     /** Kernel lease that the data have, if their driver offers this one. */
     private static String inForce(String offered, SystemSpec spec, boolean outdated) {
-        Set<Boolean> configured = ResourceAgentReader.kernelLeases(spec);
+        Set<Boolean> configured = spec.kernelLeases();
         if (!configured.contains(true) || offered.isEmpty()) {
             return "";
         }

@@ -1,0 +1,83 @@
+package flip.systems.catalog;
+
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.ImmutableSortedSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * The merged {@code config} of a datum, with the settings of an address by which the agent decides. A job has them too,
+ * and usually none is set.
+ *
+ * @param values text of each scalar setting, the user's own included, by its name as a shell allows it
+ */
+public record AddressSettings(
+        Optional<String> interfaceName,
+        Optional<String> prefix,
+        Optional<String> mac,
+        Optional<String> label,
+        Optional<String> routes,
+        Optional<String> rules,
+        Optional<String> connections,
+        boolean kernelLease,
+        ImmutableSortedMap<String, String> values) {
+    /** The settings that {@code ip_up} and {@code ip_driver} know. */
+    public static final ImmutableSortedSet<String> KEYS = ImmutableSortedSet.of(
+            "interface",
+            "prefix",
+            "mac",
+            "routes",
+            "rules",
+            "label",
+            "scope",
+            "noprefixroute",
+            "source",
+            "announce",
+            "connections",
+            "kernel_lease");
+
+    /** Start of the name of each variable for scripts. */
+    public static final String VARIABLE_PREFIX = "FLIP_CONFIG_";
+
+    public static AddressSettings of(Map<String, String> values) {
+        Function<String, Optional<String>> find = key -> Optional.ofNullable(values.get(key));
+        return new AddressSettings(
+                find.apply("interface"),
+                find.apply("prefix"),
+                find.apply("mac"),
+                find.apply("label"),
+                find.apply("routes"),
+                find.apply("rules"),
+                find.apply("connections"),
+                "true".equals(values.get("kernel_lease")),
+                ImmutableSortedMap.copyOf(values));
+    }
+
+    /** Recovers the settings from the variables of a script. */
+    public static AddressSettings ofEnvironment(Map<String, String> environment) {
+        return of(environment.entrySet().stream()
+                .filter(it -> it.getKey().startsWith(VARIABLE_PREFIX))
+                .collect(Collectors.toMap(it -> it.getKey().substring(VARIABLE_PREFIX.length()), Map.Entry::getValue)));
+    }
+
+    /** Returns a variable for each setting. */
+    public ImmutableSortedMap<String, String> environment() {
+        return variables(key -> true);
+    }
+
+    /** Returns the variables that only a program of the user can be meant to read. */
+    public ImmutableSortedMap<String, String> userVariables() {
+        // The import marks its groups with "notify".
+        return variables(key -> !KEYS.contains(key) && !key.equals("notify"));
+    }
+
+    private ImmutableSortedMap<String, String> variables(Predicate<String> isWanted) {
+        return values.keySet().stream()
+                .filter(isWanted)
+                .collect(ImmutableSortedMap.toImmutableSortedMap(
+                        String::compareTo, VARIABLE_PREFIX::concat, values::get));
+    }
+}
