@@ -2,7 +2,6 @@ package flip.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.base.Splitter;
 import flip.lab.e2e.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,10 +32,11 @@ class LongTestsTest {
 
     @Test
     void theWeeklyWorkflowHasAJobForEachPart() throws IOException {
-        String parts = matches("long_parts='(.*)'", "bin/test").get(0);
+        List<String> parts = new ArrayList<>(List.of("all"));
+        parts.addAll(matches("\\$1 (\\w+) (?:anyone|root) ", "bin/test"));
 
         assertThat(matches("[\\[ ]\"(\\w+)\"", ".github/workflows/ci.yml"))
-                .containsExactlyElementsOf(Splitter.on(' ').split("all " + parts));
+                .containsExactlyElementsOf(parts);
     }
 
     private static List<String> matches(String pattern, String file) throws IOException {
