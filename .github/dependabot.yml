@@ -11,6 +11,14 @@ updates:
       # flip stays on JUnit 5.
       - dependency-name: org.junit:junit-bom
         update-types: [version-update:semver-major]
+  - package-ecosystem: npm
+    directory: /.ci/javascript
+    schedule:
+      interval: weekly
+    ignore:
+      # The checks must run on the Node 18 of Debian 12, and use the API of TypeScript 5.
+      - dependency-name: "*"
+        update-types: [version-update:semver-major]
   - package-ecosystem: github-actions
     directory: /
     schedule:
