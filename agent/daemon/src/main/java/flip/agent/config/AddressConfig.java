@@ -117,10 +117,7 @@ public final class AddressConfig {
                         + "\". Its first byte must be even, and its bytes must not all be zero.");
         config.flag("noprefixroute");
         config.flag("source");
-        config.object()
-                .find("announce")
-                .flatMap(it -> JsonFields.of(it, ANNOUNCE, config.problems()))
-                .ifPresent(AddressConfig::checkAnnounce);
+        config.section("announce", ANNOUNCE).ifPresent(AddressConfig::checkAnnounce);
     }
 
     private static void match(JsonFields config, String key, Predicate<String> isValid, String remedy) {

@@ -1,7 +1,5 @@
 package flip.agent.config;
 
-import com.google.common.collect.ImmutableList;
-import flip.agent.config.json.JsonParser;
 import flip.agent.config.json.Problem;
 import flip.agent.config.json.Problems;
 import flip.membership.protocol.ServerId;
@@ -44,14 +42,13 @@ public record AgreedSpecReader(Optional<ServerId> self) implements ClusterSpecRe
     }
 
     private ClusterSpec read(Problems problems, boolean isNew) {
-        return JsonParser.parse(problems)
-                .flatMap(root -> JsonFields.of(root, ConfigKeys.FILE, problems))
+        return JsonFields.ofFile(problems)
                 .flatMap(fields -> {
-                    ClusterConfigReader cluster = new ClusterConfigReader(fields);
-                    ImmutableList<ServerEntry> servers = cluster.servers();
-                    Optional<ClusterSpec> clusterSpec =
-                            isNew ? cluster.checkedClusterSpec(servers, self) : cluster.clusterSpec(servers, self);
-                    return clusterSpec.filter(it -> !problems.hasErrors());
+                    ClusterReader reader = new ClusterReader(fields);
+                    ClusterPart part = isNew
+                            ? ClusterPart.ofNew(reader, self, problems)
+                            : ClusterPart.ofAgreed(reader, self, problems);
+                    return part.spec().filter(it -> !problems.hasErrors());
                 })
                 .orElseThrow(() -> new IllegalArgumentException(Problem.errors(problems.all())));
     }

@@ -1,10 +1,14 @@
 package flip.agent.config;
 
 import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 import flip.agent.config.json.Json;
 import flip.agent.config.json.ProblemText;
 import flip.agent.config.json.Problems;
+import flip.systems.catalog.HealthCheck;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Keys that one kind of object in the configuration may have.
@@ -93,28 +97,23 @@ record ConfigKeys(String of, ImmutableSortedSet<String> known, ImmutableSortedSe
             "fence",
             "fence_timeout");
 
+    static final List<String> HEALTH_CHECK_KINDS =
+            Stream.of(HealthCheck.Kind.values()).map(HealthCheck.Kind::key).toList();
     static final ConfigKeys HEALTH_CHECK = keys(
-            "a health check",
-            "http",
-            "tcp",
-            "process",
-            "ping",
-            "file",
-            "command",
-            "interface",
-            "plugin",
-            "user",
-            "exists",
-            "interval",
-            "timeout",
-            "rise",
-            "fall",
-            "then",
-            "role",
-            "penalty",
-            "status",
-            "ca_file",
-            "insecure");
+                    "a health check",
+                    "user",
+                    "exists",
+                    "interval",
+                    "timeout",
+                    "rise",
+                    "fall",
+                    "then",
+                    "role",
+                    "penalty",
+                    "status",
+                    "ca_file",
+                    "insecure")
+            .and(HEALTH_CHECK_KINDS);
 
     static final ConfigKeys DATUM = keys("an entry of \"data\"", "id", "prefer", "config", "group");
 
@@ -146,5 +145,9 @@ record ConfigKeys(String of, ImmutableSortedSet<String> known, ImmutableSortedSe
 
     static ConfigKeys keys(String of, String... known) {
         return new ConfigKeys(of, ImmutableSortedSet.copyOf(known), ImmutableSortedSet.of());
+    }
+
+    private ConfigKeys and(List<String> more) {
+        return new ConfigKeys(of, ImmutableSortedSet.copyOf(Iterables.concat(known, more)), later);
     }
 }

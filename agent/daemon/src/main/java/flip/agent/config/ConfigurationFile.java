@@ -1,44 +1,28 @@
 package flip.agent.config;
 
 import com.google.common.collect.ImmutableList;
-import com.google.common.collect.ImmutableSet;
-import com.google.common.io.ByteStreams;
 import flip.agent.config.json.Json;
-import flip.agent.config.json.JsonParser;
 import flip.agent.config.json.Problem;
 import flip.agent.config.json.Problems;
 import flip.agent.config.json.SourcePosition;
+import flip.agent.config.json.TextFile;
 import flip.agent.os.FileAccess;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Document;
-import flip.systems.catalog.Program;
 import flip.systems.placement.DocumentDraft;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** The configuration file, which describes the cluster and says which server this one is. */
 public final class ConfigurationFile {
     /** Path of the file, unless a command names another one. */
     public static final String DEFAULT_PATH = "/etc/flip/flip.json";
-
-    /** Largest file. What the servers agree on must be much smaller. */
-    static final int MAX_BYTES = 4 * 1024 * 1024;
-
-    private static final String TOO_LARGE = "the file has more than " + MAX_BYTES + " bytes";
 
     private ConfigurationFile() {}
 
@@ -49,57 +33,9 @@ public final class ConfigurationFile {
      */
     public static ReadResult read(Path file, LocalIdSource self, boolean strict) {
         try {
-            return read(text(file), file, self, strict);
-        } catch (UnreadableFileException e) {
+            return read(TextFile.read(file), file, self, strict);
+        } catch (TextFile.UnreadableFileException e) {
             return refused(file, String.valueOf(e.getMessage()), e.remedy());
-        }
-    }
-
-    /** A file that cannot be read as text. The message says why. */
-    public static final class UnreadableFileException extends Exception {
-        private static final long serialVersionUID = 1L;
-
-        private final String remedy;
-
-        private UnreadableFileException(String what, String remedy) {
-            super(what);
-            this.remedy = remedy;
-        }
-
-        public String remedy() {
-            return remedy;
-        }
-    }
-
-    /** The text of a file, without a byte order mark. */
-    public static String text(Path file) throws UnreadableFileException {
-        if (Files.isDirectory(file)) {
-            throw new UnreadableFileException(
-                    "this is a directory, not a file", "Give the path of the file in it, such as flip.json.");
-        }
-        try (InputStream in = Files.newInputStream(file)) {
-            byte[] bytes = ByteStreams.limit(in, MAX_BYTES + 1L).readAllBytes();
-            if (bytes.length > MAX_BYTES) {
-                throw new UnreadableFileException(TOO_LARGE, "");
-            }
-            String text = StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(bytes))
-                    .toString();
-            return text.startsWith("\ufeff") ? text.substring(1) : text;
-        } catch (NoSuchFileException e) {
-            throw new UnreadableFileException(
-                    "there is no such file",
-                    "Correct its path, copy it from another server, or write the file with `flip init`.");
-        } catch (AccessDeniedException e) {
-            throw new UnreadableFileException(
-                    "user " + System.getProperty("user.name") + " is not permitted to read the file",
-                    "Run this as root, or as the user of the agent.");
-        } catch (CharacterCodingException e) {
-            throw new UnreadableFileException("the file is not UTF-8 text", "Save it as UTF-8.");
-        } catch (IOException e) {
-            throw new UnreadableFileException(
-                    "the file cannot be read: " + e.getMessage(), "Correct the cause, or the path.");
         }
     }
 
@@ -110,17 +46,15 @@ public final class ConfigurationFile {
      * @param strict true if keys without an effect are errors
      */
     public static ReadResult read(String text, Path file, LocalIdSource self, boolean strict) {
-        if (text.getBytes(StandardCharsets.UTF_8).length > MAX_BYTES) {
-            return refused(file, TOO_LARGE, ""); // A command asks before it writes such a file.
+        if (text.getBytes(StandardCharsets.UTF_8).length > TextFile.MAX_BYTES) {
+            return refused(file, TextFile.TOO_LARGE, ""); // A command asks before it writes such a file.
         }
-        String withoutMark = text.startsWith("\ufeff") ? text.substring(1) : text;
-        Problems problems = new Problems(file.toString(), withoutMark, strict);
-        Optional<JsonFields> fields =
-                JsonParser.parse(problems).flatMap(root -> JsonFields.of(root, ConfigKeys.FILE, problems));
+        Problems problems = new Problems(file.toString(), TextFile.withoutByteOrderMark(text), strict);
+        Optional<JsonFields> fields = JsonFields.ofFile(problems);
         if (fields.isEmpty()) {
             return new ReadResult.Refused(problems.all(), FallbackPaths.defaults(file));
         }
-        LocalSettingsReader.Own own = new LocalSettingsReader(fields.get(), file).read();
+        LocalSettingsReader.Own own = localReader(fields.get(), file).read();
         Optional<Settings> settings = settings(fields.get(), own, file, self);
         return settings.isPresent()
                 ? new ReadResult.Accepted(settings.get())
@@ -135,31 +69,44 @@ public final class ConfigurationFile {
      * @return the cluster's part; empty if the file has errors
      */
     public static Optional<ClusterSpec> checkOffline(Problems problems) {
-        return JsonParser.parse(problems)
-                .flatMap(root -> JsonFields.of(root, ConfigKeys.FILE, problems))
+        return JsonFields.ofFile(problems)
                 .flatMap(ConfigurationFile::checkOffline)
                 .filter(it -> !problems.hasErrors());
     }
 
     private static Optional<ClusterSpec> checkOffline(JsonFields file) {
         Path path = Path.of(DEFAULT_PATH);
-        LocalSettingsReader.Own own = new LocalSettingsReader(file, path).readWithoutKey();
-        ClusterConfigReader cluster = new ClusterConfigReader(file);
-        ImmutableList<ServerEntry> entries = cluster.servers();
-        List<Server> servers = entries.stream().map(ServerEntry::server).toList();
-        Optional<ServerId> self = LocalIdReader.read(new LocalIdSource.Anyone(), servers, file);
-        Optional<ClusterSpec> clusterSpec = cluster.checkedClusterSpec(entries, self);
-        own.http().ifPresent(it -> it.checkPort(file, servers));
-        if (clusterSpec.isPresent() && !HostSecurityCheck.isTrial(servers, own.bind())) {
-            new HostSecurityCheck(file, path).checkPrograms(own.scriptsDirs());
-            Tiebreaker.check(file, clusterSpec.get().configuration());
+        LocalSettingsReader.Own own = localReader(file, path).readWithoutKey();
+        ClusterReader reader = new ClusterReader(file);
+        Optional<ServerId> self = LocalIdReader.read(new LocalIdSource.Anyone(), reader.servers(), file);
+        ClusterPart cluster = readCluster(reader, self, own, file.problems());
+        if (cluster.spec().isPresent() && !Settings.isTrial(reader.servers(), own.bind())) {
+            checkSafety(cluster, own, path, file.problems());
         }
-        return clusterSpec.map(DocumentDraft::first);
+        return cluster.spec().map(DocumentDraft::first);
+    }
+
+    private static LocalSettingsReader localReader(JsonFields file, Path path) {
+        return new LocalSettingsReader(file, path, DefaultPaths.scriptsDirs(path));
+    }
+
+    private static ClusterPart readCluster(
+            ClusterReader reader, Optional<ServerId> self, LocalSettingsReader.Own own, Problems problems) {
+        ClusterPart cluster = ClusterPart.ofNew(reader, self, problems);
+        own.http().ifPresent(it -> ClusterRules.checkHttpPort(cluster.written(), it, problems));
+        return cluster;
+    }
+
+    /** Finds what is unsafe in a cluster's part that has no errors. */
+    private static void checkSafety(ClusterPart cluster, LocalSettingsReader.Own own, Path path, Problems problems) {
+        WrittenCluster written = cluster.written();
+        new HostSecurityCheck(path, written.positions(), problems).checkPrograms(written, own.scriptsDirs());
+        ClusterRules.checkTiebreaker(written, cluster.spec().orElseThrow(), problems);
     }
 
     /** Returns whether one of the errors of a result is in the text itself, and does not depend on this host. */
-    public static boolean isRefusedOnAnyHost(Path file, ReadResult result) throws UnreadableFileException {
-        Problems offline = new Problems(file.toString(), text(file), false);
+    public static boolean isRefusedOnAnyHost(Path file, ReadResult result) throws TextFile.UnreadableFileException {
+        Problems offline = new Problems(file.toString(), TextFile.read(file), false);
         return checkOffline(offline).isEmpty()
                 && offline.all().stream().filter(Problem::isError).anyMatch(result.problems()::contains);
     }
@@ -178,8 +125,8 @@ public final class ConfigurationFile {
             Supplier<List<String>> formerTexts) {
         String text;
         try {
-            text = text(file);
-        } catch (UnreadableFileException e) {
+            text = TextFile.read(file);
+        } catch (TextFile.UnreadableFileException e) {
             return refused(file, String.valueOf(e.getMessage()), e.remedy());
         }
         ReadResult result = read(text, file, self, false);
@@ -203,9 +150,7 @@ public final class ConfigurationFile {
             ReadResult.Refused refused,
             Function<Path, Optional<String>> inForce) {
         Problems problems = Problems.ignoringUnknownKeys(path.toString(), text);
-        return JsonParser.parse(problems)
-                .flatMap(root -> JsonFields.of(root, ConfigKeys.FILE, problems))
-                .flatMap(fields -> settingsInForce(fields, path, source, refused, inForce));
+        return JsonFields.ofFile(problems).flatMap(fields -> settingsInForce(fields, path, source, refused, inForce));
     }
 
     private static Optional<Settings> settingsInForce(
@@ -214,7 +159,7 @@ public final class ConfigurationFile {
             LocalIdSource source,
             ReadResult.Refused refused,
             Function<Path, Optional<String>> inForce) {
-        LocalSettingsReader.Own own = new LocalSettingsReader(file, path).read();
+        LocalSettingsReader.Own own = localReader(file, path).read();
         List<Problem> errors =
                 refused.problems().stream().filter(Problem::isError).toList();
         Optional<String> id = source instanceof LocalIdSource.Named named
@@ -241,22 +186,21 @@ public final class ConfigurationFile {
     private static Optional<Settings> settings(
             JsonFields file, LocalSettingsReader.Own own, Path path, LocalIdSource source) {
         Problems problems = file.problems();
-        ClusterConfigReader cluster = new ClusterConfigReader(file);
-        ImmutableList<ServerEntry> entries = cluster.servers();
-        List<Server> servers = entries.stream().map(ServerEntry::server).toList();
+        ClusterReader reader = new ClusterReader(file);
+        List<Server> servers = reader.servers();
         Optional<ServerId> found = LocalIdReader.read(source, servers, file);
         // Without an id, the cluster spec is read for the first server, so that all its errors are reported.
         Optional<ServerId> self =
                 found.or(() -> servers.stream().map(Server::id).findFirst());
-        Optional<ClusterSpec> clusterSpec = cluster.checkedClusterSpec(entries, self);
-        own.http().ifPresent(it -> it.checkPort(file, servers));
+        ClusterPart cluster = readCluster(reader, self, own, problems);
         if (problems.hasErrors()
                 || found.isEmpty()
-                || clusterSpec.isEmpty()
+                || cluster.spec().isEmpty()
                 || own.keys().isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(settings(file, own, path, found.get(), clusterSpec.get(), List.of()));
+        checkSafety(cluster, own, path, problems);
+        return Optional.of(settings(file, own, path, found.get(), cluster.spec().get(), List.of()));
     }
 
     /**
@@ -271,10 +215,10 @@ public final class ConfigurationFile {
             ServerId self,
             ClusterSpec clusterSpec,
             List<Problem> errors) {
-        boolean alone = DefaultPaths.isAlone(clusterSpec, self);
+        boolean alone = Settings.isAlone(clusterSpec, self);
         Path defaultDir = DefaultPaths.dataDir(FileAccess.folderOf(path), self, alone);
         Path dataDir = own.dataDir().orElse(defaultDir);
-        HostSecurityCheck safety = new HostSecurityCheck(file, path);
+        HostSecurityCheck safety = new HostSecurityCheck(path, file.positions(), file.problems());
         safety.checkDataDir(dataDir);
         Path socket = own.adminSocket().orElseGet(() -> DefaultPaths.adminSocket(dataDir, self, alone));
         if (!dataDir.equals(socket.getParent())) {
@@ -284,10 +228,6 @@ public final class ConfigurationFile {
                 .filter(it -> !dataDir.equals(it.getParent()))
                 .ifPresent(it -> safety.checkSocket(it, "elections", "election", "/run/flip-elect"));
         file.path("key_file", FileAccess.folderOf(path)).ifPresent(safety::checkKeyFile);
-        if (errors.isEmpty()) {
-            safety.checkPrograms(own.scriptsDirs());
-            Tiebreaker.check(file, clusterSpec.configuration());
-        }
         return new Settings(
                 self,
                 own.keys().orElseThrow(),
@@ -306,16 +246,7 @@ public final class ConfigurationFile {
                 DocumentDraft.first(clusterSpec),
                 safety.problems(clusterSpec.configuration().roster().servers(), own.bind()),
                 ImmutableList.copyOf(errors),
-                programs(file.object()));
-    }
-
-    private static ImmutableSet<Program> programs(Json.ObjectNode file) {
-        Stream<Json> ofSystems = file.object("cluster").object("system").members().stream()
-                .flatMap(system -> system.value().as(Json.ObjectNode.class).stream())
-                .flatMap(system -> SupervisionReader.programs(system).stream());
-        return Stream.concat(ofSystems, WitnessReader.program(file).stream())
-                .map(SupervisionReader::program)
-                .collect(ImmutableSet.toImmutableSet());
+                ClusterReader.programs(file));
     }
 
     private static ReadResult refused(Path file, String what, String remedy) {

@@ -2,16 +2,10 @@ package flip.agent.config;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
-import flip.agent.config.json.Json;
 import flip.agent.os.FileAccess;
-import flip.agent.os.HostSyntax;
-import flip.membership.protocol.Roster;
 import flip.membership.protocol.ServerId;
-import flip.systems.catalog.ClusterSpec;
 import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -23,35 +17,6 @@ public final class DefaultPaths {
     private static final int ROOT = 0;
 
     private DefaultPaths() {}
-
-    /** Reads a path. A relative one starts at the folder of the configuration file. */
-    static Optional<Path> of(Path folder, Json written) {
-        try {
-            return written.as(Json.TextNode.class)
-                    .map(Json.TextNode::value)
-                    .filter(text -> !text.isEmpty())
-                    .map(text -> folder.resolve(text).normalize());
-        } catch (InvalidPathException e) {
-            return Optional.empty();
-        }
-    }
-
-    /**
-     * Tells whether no other server has the address of this one. Only then can the server use the default paths.
-     * Otherwise each server gets paths of its own.
-     */
-    static boolean isAlone(ClusterSpec clusterSpec, ServerId self) {
-        Roster roster = clusterSpec.configuration().roster();
-        List<String> own = roster.find(self).stream()
-                .flatMap(server -> server.hosts().stream())
-                .map(HostSyntax::canonical)
-                .toList();
-        return roster.servers().stream()
-                .filter(server -> !server.id().equals(self))
-                .flatMap(server -> server.hosts().stream())
-                .map(HostSyntax::canonical)
-                .noneMatch(own::contains);
-    }
 
     static Path dataDir(Path folder, ServerId self, boolean alone) {
         return alone ? dataDir(folder) : dataDir(folder).resolve(fileName(self.value()));

@@ -27,13 +27,8 @@ public record Guarantees(ImmutableList<String> sentences) {
     /** Maximum number of {@code down} scripts that an agent runs at a time. */
     public static final int MAX_PARALLEL_RELEASES = 1024;
 
-    /** The weaker promise of a gateway as witness, as a clause. All commands use these words. */
-    public static final String GATEWAY_RISK =
-            "a gateway witness risks a split brain, because both servers can hold the same address"
-                    + " while they can reach the gateway but not each other";
-
-    /** The same as a sentence. */
-    public static final String GATEWAY_PROMISE = "Weaker guarantee: " + GATEWAY_RISK + ".";
+    /** The risk of a gateway as witness, as a sentence. */
+    public static final String GATEWAY_PROMISE = "Weaker guarantee: " + Tiebreaker.GATEWAY_RISK + ".";
 
     /** What to do about the wait of a system whose configuration does not say how long its {@code down} takes. */
     private static final String DEFAULT_GUARD_ADVICE =

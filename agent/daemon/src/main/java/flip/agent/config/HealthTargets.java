@@ -2,11 +2,11 @@ package flip.agent.config;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableSet;
-import flip.agent.config.json.Json;
+import flip.agent.config.WrittenCluster.WrittenCheck;
+import flip.agent.config.WrittenCluster.WrittenSystem;
 import flip.agent.config.json.Problems;
 import flip.agent.os.IpAddress;
-import flip.systems.catalog.ClusterSpec;
-import flip.systems.catalog.HealthCheck.Kind;
+import flip.systems.catalog.HealthCheck;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
 import java.util.List;
@@ -29,39 +29,38 @@ final class HealthTargets {
 
     private HealthTargets() {}
 
-    /** Checks a file that is about to be used. The cluster spec was read from it. */
-    static void check(JsonFields file, ClusterSpec clusterSpec) {
-        Json.ObjectNode systems = file.object().object("cluster").object("system");
-        for (SystemSpec spec : clusterSpec.systems().values()) {
-            if (spec.kind() != SystemSpec.Kind.REPLICATE && spec.firstStep().step() != Step.JOB) {
-                check(systems.object(spec.name()), spec, file.problems());
+    static void check(WrittenSystem system, Problems problems) {
+        SystemSpec spec = system.spec();
+        if (spec.kind() == SystemSpec.Kind.REPLICATE || spec.firstStep().step() == Step.JOB) {
+            return;
+        }
+        Set<IpAddress> moving = spec.data()
+                .flatMap(datum -> IpAddress.ofDatum(datum.id()).stream())
+                .collect(ImmutableSet.toImmutableSet());
+        for (WrittenCheck written : system.health()) {
+            Optional<IpAddress> found = mayNameHosts(written.check()).stream()
+                    .flatMap(Splitter.on(' ')::splitToStream)
+                    .flatMap(word -> addressIn(word).stream())
+                    .filter(moving::contains)
+                    .findFirst();
+            if (found.isEmpty()) {
+                continue;
+            }
+            String what = "this health check refers to " + found.get() + ", which moves with system " + spec.name();
+            if (written.check().kind() == HealthCheck.Kind.COMMAND) {
+                // A command may have another use for the address.
+                problems.warning(written.target(), what, REMEDY);
+            } else {
+                problems.error(written.target(), what, REMEDY);
             }
         }
     }
 
-    private static void check(Json.ObjectNode written, SystemSpec spec, Problems problems) {
-        Set<IpAddress> moving = spec.data()
-                .flatMap(datum -> IpAddress.ofDatum(datum.id()).stream())
-                .collect(ImmutableSet.toImmutableSet());
-        for (Kind kind : List.of(Kind.HTTP, Kind.TCP, Kind.PING, Kind.COMMAND)) {
-            for (Json target : SupervisionReader.checks(written, kind)) {
-                Optional<IpAddress> found = SupervisionReader.program(target).words().stream()
-                        .flatMap(Splitter.on(' ')::splitToStream)
-                        .flatMap(word -> addressIn(word).stream())
-                        .filter(moving::contains)
-                        .findFirst();
-                if (found.isEmpty()) {
-                    continue;
-                }
-                String what = "this health check refers to " + found.get() + ", which moves with system " + spec.name();
-                if (kind == Kind.COMMAND) {
-                    // A command may have another use for the address.
-                    problems.warning(target.position(), what, REMEDY);
-                } else {
-                    problems.error(target.position(), what, REMEDY);
-                }
-            }
-        }
+    private static List<String> mayNameHosts(HealthCheck check) {
+        return switch (check.kind()) {
+            case HTTP, TCP, PING, COMMAND -> check.words();
+            case PROCESS, FILE, INTERFACE, PLUGIN -> List.of();
+        };
     }
 
     private static Optional<IpAddress> addressIn(String word) {

@@ -22,22 +22,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Tells addresses of this host from those of others. */
+/** Finds floating IPs that do not suit the networks of this host. */
 public final class HostAddress {
     private HostAddress() {}
-
-    /** Whether an interface of this host has the address. The result is false for a name, which is not looked up. */
-    public static boolean isOfThisHost(String address) {
-        Optional<IpAddress> literal = IpAddress.parse(address);
-        if (literal.isEmpty()) {
-            return false;
-        }
-        try {
-            return NetworkInterface.getByInetAddress(literal.get().inetAddress()) != null;
-        } catch (SocketException e) {
-            return false; // Without a list of interfaces, an operator has to name the server.
-        }
-    }
 
     /**
      * Tells why a datum cannot be held on an interface of this host. Empty if it can, or if there is no such interface.

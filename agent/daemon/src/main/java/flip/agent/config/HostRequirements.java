@@ -1,27 +1,31 @@
 package flip.agent.config;
 
-import flip.agent.config.json.Json;
-import flip.agent.config.json.JsonParser;
+import flip.agent.config.WrittenCluster.WrittenCheck;
+import flip.agent.config.WrittenCluster.WrittenSystem;
+import flip.agent.config.json.Located;
 import flip.agent.config.json.Problem;
 import flip.agent.config.json.Problems;
 import flip.agent.config.json.SourcePosition;
+import flip.agent.config.json.TextFile;
 import flip.agent.os.FileAccess;
+import flip.agent.os.Interfaces;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
-import flip.systems.catalog.ClusterSpec;
-import flip.systems.catalog.HealthCheck.Kind;
+import flip.systems.catalog.DatumName;
+import flip.systems.catalog.HealthCheck;
 import flip.systems.catalog.Program;
 import flip.systems.catalog.SystemSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -34,7 +38,41 @@ public final class HostRequirements {
     private static final Pattern INTERPRETER =
             Pattern.compile("(.*/)?((ba|da|k|z)?sh|python[\\d.]*|perl|ruby|node|php)");
 
-    private HostRequirements() {}
+    /** What a configuration can ask of a host by name. */
+    public enum Need {
+        PROGRAM,
+        INTERFACE,
+        PLUGIN
+    }
+
+    private final Path file;
+    private final Settings settings;
+    private final Problems problems;
+
+    /** The servers that have an address of this host. */
+    private final List<ServerId> here;
+
+    private final Optional<ServerId> self;
+    private final Optional<JsonFields> fields;
+
+    private HostRequirements(Path file, Settings settings) throws IOException {
+        String text;
+        try {
+            text = TextFile.read(file);
+        } catch (TextFile.UnreadableFileException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+        this.file = file;
+        this.settings = settings;
+        this.problems = new Problems(file.toString(), text, false);
+        this.here = settings.clusterSpec().configuration().roster().servers().stream()
+                .filter(server -> server.hosts().stream().anyMatch(Interfaces::hasAddress))
+                .map(Server::id)
+                .toList();
+        this.self = here.size() == 1 ? Optional.of(here.get(0)) : Optional.empty();
+        // What the readers find was reported when the settings were read, so it goes to a list of its own.
+        this.fields = JsonFields.ofFile(new Problems(file.toString(), text, false));
+    }
 
     /**
      * Returns an error for each missing thing, and a warning for a user with too much access. Systems count unless this
@@ -43,78 +81,89 @@ public final class HostRequirements {
      * @param file a file that was accepted with these settings
      * @param whyNot tells why the program, interface or plugin of that name is of no use here
      */
-    public static List<Problem> of(Path file, Settings settings, BiFunction<Kind, String, Optional<String>> whyNot)
+    public static List<Problem> of(Path file, Settings settings, BiFunction<Need, String, Optional<String>> whyNot)
             throws IOException {
-        Optional<ServerId> self =
-                Optional.of(serversHere(settings)).filter(it -> it.size() == 1).map(it -> it.get(0));
-        return inspect(
-                file,
-                settings,
-                (root, problems) -> {
-                    Stream.concat(WitnessReader.program(root).stream(), root.find("alert").stream())
-                            .forEach(it -> checkProgram(it, self, whyNot, problems));
-                    self.ifPresent(it -> checkAddresses(root, settings, it, problems));
-                },
-                (system, problems) -> check(system, self, whyNot, problems));
-    }
-
-    private static void checkAddresses(Json.ObjectNode root, Settings settings, ServerId self, Problems problems) {
-        // A server may have its own interface, so the file is read again for this one.
-        ClusterSpec own = new AgreedSpecReader(self)
-                .read(settings.clusterSpec().configuration().text());
-        Json.ObjectNode systems = root.object("cluster").object("system");
-        HostAddress.unusable(own.systems().values(), self)
-                .forEach((name, why) -> problems.error(
-                        ids(systems.object(name.system()).items("data"))
-                                .filter(it -> it.scalar().equals(Optional.of(name.datum())))
-                                .map(Json::position)
-                                .findFirst()
-                                .orElse(SourcePosition.WHOLE),
-                        why,
-                        ""));
-    }
-
-    /** Returns the id of each entry of {@code data}, and of each member of a group. */
-    private static Stream<Json> ids(List<Json> entries) {
-        return entries.stream().flatMap(entry -> {
-            if (entry instanceof Json.ObjectNode object) {
-                return object.find("group").isPresent() ? ids(object.items("group")) : object.find("id").stream();
-            }
-            return Stream.of(entry);
-        });
-    }
-
-    private static List<ServerId> serversHere(Settings settings) {
-        return settings.clusterSpec().configuration().roster().servers().stream()
-                .filter(server -> server.hosts().stream().anyMatch(HostAddress::isOfThisHost))
-                .map(Server::id)
-                .toList();
+        HostRequirements host = new HostRequirements(file, settings);
+        host.fields.ifPresent(it -> host.checkNeeds(it, whyNot));
+        return host.checkUsers();
     }
 
     /** Like {@link #of}, but only for the key "user", and for files that other users can change. */
     public static List<Problem> ofUsers(Path file, Settings settings) throws IOException {
-        return inspect(file, settings, (root, problems) -> {}, (system, problems) -> {});
+        return new HostRequirements(file, settings).checkUsers();
     }
 
-    private static List<Problem> inspect(
-            Path file,
-            Settings settings,
-            BiConsumer<Json.ObjectNode, Problems> fileChecks,
-            BiConsumer<Json.ObjectNode, Problems> systemChecks)
-            throws IOException {
-        Problems problems = new Problems(file.toString(), Files.readString(file).replace("\ufeff", ""), false);
-        List<ServerId> here = serversHere(settings);
-        Optional<Json.ObjectNode> root = JsonParser.parse(problems).flatMap(it -> it.as(Json.ObjectNode.class));
-        root.ifPresent(it -> fileChecks.accept(it, problems));
-        checkOwners(file, settings, problems);
-        for (SystemSpec spec : settings.clusterSpec().systems().values()) {
-            if (root.isPresent() && (here.isEmpty() || !Collections.disjoint(here, spec.servers()))) {
-                Json.ObjectNode system =
-                        root.get().object("cluster").object("system").object(spec.name());
-                systemChecks.accept(system, problems);
-                new UserAccess(file, root.get(), settings.adminSocket(), problems).check(system);
-            }
+    private List<WrittenSystem> systemsHere(WrittenCluster cluster) {
+        return cluster.systems().stream()
+                .filter(it -> {
+                    SystemSpec spec =
+                            settings.clusterSpec().systems().get(it.spec().name());
+                    return spec != null && (here.isEmpty() || !Collections.disjoint(here, spec.servers()));
+                })
+                .toList();
+    }
+
+    private void checkNeeds(JsonFields top, BiFunction<Need, String, Optional<String>> whyNot) {
+        ClusterReader reader = new ClusterReader(top);
+        WrittenCluster cluster = reader.read(self); // A server may have its own interface.
+        List<Located<Program>> programs =
+                new ArrayList<>(cluster.witnessProgram().stream().toList());
+        if (settings.alert().isPresent()) {
+            programs.add(new Located<>(settings.alert(), cluster.positions().of("alert")));
         }
+        for (WrittenSystem system : systemsHere(cluster)) {
+            programs.addAll(system.programs());
+            system.resourceAgents().forEach(it -> report(it.position(), whyNot.apply(Need.PROGRAM, it.value())));
+            system.health().forEach(it -> checkHealthCheck(it, whyNot));
+        }
+        for (Located<Program> it : programs) {
+            report(
+                    it.position(),
+                    whyNot.apply(Need.PROGRAM, it.value().name())
+                            .or(() -> WrappedProgram.whyNotStartable(it.value().words(), self)));
+        }
+        self.ifPresent(it -> checkAddresses(reader.addresses(), HostAddress.unusable(cluster.specs(), it)));
+    }
+
+    private void checkHealthCheck(WrittenCheck written, BiFunction<Need, String, Optional<String>> whyNot) {
+        HealthCheck check = written.check();
+        Optional<String> why = switch (check.kind()) {
+            case INTERFACE -> whyNot.apply(Need.INTERFACE, check.target());
+            case PLUGIN -> whyNot.apply(Need.PLUGIN, check.target());
+            case COMMAND -> Optional.empty(); // It is among the programs of its system.
+            case HTTP, TCP, PROCESS, PING, FILE -> Optional.empty();
+        };
+        report(written.target(), why);
+        String caFile = check.http().caFile();
+        if (!caFile.isEmpty() && (Files.notExists(Path.of(caFile)) || Files.isDirectory(Path.of(caFile)))) {
+            problems.error(
+                    written.positions().of("ca_file"),
+                    "this host has no file " + caFile,
+                    "Copy the certificate of the CA there, in PEM format.");
+        }
+    }
+
+    private void checkAddresses(WrittenAddresses addresses, Map<DatumName, String> unusable) {
+        for (WrittenAddresses.AddressSystem system : addresses.systems()) {
+            system.addresses()
+                    .forEach(it -> report(
+                            it.position(), Optional.ofNullable(unusable.get(new DatumName(system.name(), it.id())))));
+        }
+    }
+
+    private void report(SourcePosition position, Optional<String> fault) {
+        fault.ifPresent(it -> problems.error(position, it, ""));
+    }
+
+    private List<Problem> checkUsers() {
+        checkOwners();
+        fields.ifPresent(top -> {
+            Path keyFile = top.text("key_file", "")
+                    .map(FileAccess.folderOf(file)::resolve)
+                    .orElse(file.toAbsolutePath());
+            systemsHere(new ClusterReader(top).read(self))
+                    .forEach(new UserAccess(keyFile, settings.adminSocket(), problems)::check);
+        });
         return problems.all();
     }
 
@@ -122,7 +171,7 @@ public final class HostRequirements {
      * Warns of each user who can make the agent run their code, by changing the file or one of its programs. These are
      * only warnings, because an agent that refused such a file after an upgrade would cause an outage.
      */
-    private static void checkOwners(Path file, Settings settings, Problems problems) {
+    private void checkOwners() {
         Set<Path> programs = new TreeSet<>();
         files(settings.scriptsDirs().programs()).forEach(programs::add);
         for (Program program : settings.programsInFile()) {
@@ -135,8 +184,8 @@ public final class HostRequirements {
                         .ifPresent(programs::add);
             }
         }
-        warnIfOpen(file, Path.of("/"), "and thereby choose what the agent runs", problems);
-        programs.forEach(it -> warnIfOpen(it, file, "which the agent runs with its own privileges", problems));
+        warnIfOpen(file, Path.of("/"), "and thereby choose what the agent runs");
+        programs.forEach(it -> warnIfOpen(it, file, "which the agent runs with its own privileges"));
     }
 
     /** Returns the words that are the absolute path of a regular file. */
@@ -147,53 +196,11 @@ public final class HostRequirements {
                 .filter(Files::isRegularFile);
     }
 
-    private static void warnIfOpen(Path path, Path trusted, String consequence, Problems problems) {
+    private void warnIfOpen(Path path, Path trusted, String consequence) {
         FileAccess.findUnsafePart(path, trusted)
                 .ifPresent(open -> problems.warning(
                         SourcePosition.WHOLE,
                         "other users can change %s, %s, through %s".formatted(path, consequence, open),
                         "Run `" + open.remedy() + "`."));
-    }
-
-    private static void check(
-            Json.ObjectNode system,
-            Optional<ServerId> self,
-            BiFunction<Kind, String, Optional<String>> whyNot,
-            Problems problems) {
-        for (String key : List.of("driver", "alive", "down")) {
-            system.find(key).ifPresent(value -> checkName(value, Kind.COMMAND, whyNot, problems));
-        }
-        for (Json value : SupervisionReader.programs(system)) {
-            checkProgram(value, self, whyNot, problems);
-        }
-        for (Json value : SupervisionReader.checkValues(system, "ca_file")) {
-            String path = value.scalar().orElse("");
-            if (Files.notExists(Path.of(path)) || Files.isDirectory(Path.of(path))) {
-                problems.error(
-                        value.position(),
-                        "this host has no file " + path,
-                        "Copy the certificate of the CA there, in PEM format.");
-            }
-        }
-        for (Kind kind : List.of(Kind.INTERFACE, Kind.PLUGIN)) {
-            for (Json value : SupervisionReader.checks(system, kind)) {
-                checkName(value, kind, whyNot, problems);
-            }
-        }
-    }
-
-    private static void checkName(
-            Json value, Kind kind, BiFunction<Kind, String, Optional<String>> whyNot, Problems problems) {
-        value.scalar()
-                .flatMap(name -> whyNot.apply(kind, name))
-                .ifPresent(why -> problems.error(value.position(), why, ""));
-    }
-
-    private static void checkProgram(
-            Json value, Optional<ServerId> self, BiFunction<Kind, String, Optional<String>> whyNot, Problems problems) {
-        Program program = SupervisionReader.program(value);
-        whyNot.apply(Kind.COMMAND, program.name())
-                .or(() -> WrappedProgram.whyNotStartable(program.words(), self))
-                .ifPresent(why -> problems.error(value.position(), why, ""));
     }
 }

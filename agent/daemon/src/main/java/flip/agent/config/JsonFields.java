@@ -3,11 +3,14 @@ package flip.agent.config;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import flip.agent.config.json.Json;
+import flip.agent.config.json.JsonParser;
+import flip.agent.config.json.Positions;
 import flip.agent.config.json.ProblemText;
 import flip.agent.config.json.Problems;
 import flip.agent.config.json.SourcePosition;
 import flip.agent.os.DurationSyntax;
 import java.math.BigInteger;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -35,6 +38,20 @@ final class JsonFields {
         }
         configKeys.check(object, problems);
         return Optional.of(new JsonFields(object, problems));
+    }
+
+    /** Parses the text that the problems are about, and returns its top level. */
+    static Optional<JsonFields> ofFile(Problems problems) {
+        return JsonParser.parse(problems).flatMap(root -> of(root, ConfigKeys.FILE, problems));
+    }
+
+    /** Fields of the object with this key. Empty if the key is missing, or has another value. */
+    Optional<JsonFields> section(String key, ConfigKeys configKeys) {
+        return object.find(key).flatMap(value -> of(value, configKeys, problems));
+    }
+
+    Positions positions() {
+        return Positions.in(object);
     }
 
     Json.ObjectNode object() {
@@ -77,7 +94,19 @@ final class JsonFields {
 
     /** Path. A relative one starts at the folder. */
     Optional<Path> path(String key, Path folder) {
-        return read(key, value -> DefaultPaths.of(folder, value), "a path", "Write a string.");
+        return read(key, value -> path(folder, value), "a path", "Write a string.");
+    }
+
+    /** Reads a path. A relative one starts at the folder of the configuration file. */
+    static Optional<Path> path(Path folder, Json written) {
+        try {
+            return written.as(Json.TextNode.class)
+                    .map(Json.TextNode::value)
+                    .filter(text -> !text.isEmpty())
+                    .map(text -> folder.resolve(text).normalize());
+        } catch (InvalidPathException e) {
+            return Optional.empty();
+        }
     }
 
     Optional<Boolean> flag(String key) {

@@ -1,6 +1,8 @@
 package flip.agent.config;
 
 import flip.agent.address.AddressOptions;
+import flip.agent.config.json.Problems;
+import flip.agent.config.json.SourcePosition;
 import flip.agent.os.IpAddress;
 import flip.systems.catalog.AddressSettings;
 import flip.systems.catalog.Datum;
@@ -16,8 +18,6 @@ import java.util.Optional;
  * refused wherever that could do harm.
  */
 final class LingerCheck {
-    static final String KEY = "linger";
-
     /** Half of the time that a server has for its reboot after {@code flip drain --for-reboot}. */
     private static final Duration MAX_LINGER = Duration.ofMinutes(5);
 
@@ -30,7 +30,7 @@ final class LingerCheck {
 
     private LingerCheck() {}
 
-    static void check(SystemSpec spec, JsonFields fields) {
+    static void check(SystemSpec spec, SourcePosition position, Problems problems) {
         Duration linger = spec.supervision().linger();
         if (linger.isZero()) {
             return;
@@ -38,10 +38,10 @@ final class LingerCheck {
         List<Datum> data = spec.data().toList();
         ofSystem(spec, data.size())
                 .or(() -> data.stream().flatMap(it -> ofAddress(it).stream()).findFirst())
-                .ifPresent(it -> fields.refuse(KEY, it.reason(), it.remedy()));
+                .ifPresent(it -> problems.error(position, it.reason(), it.remedy()));
         if (linger.compareTo(Duration.ofSeconds(1)) < 0) {
-            fields.refuse(
-                    KEY,
+            problems.error(
+                    position,
                     "linger must be at least 1 s, but this is " + linger.toMillis() + " ms",
                     "Write it with a unit, such as \"2 min\".");
         }

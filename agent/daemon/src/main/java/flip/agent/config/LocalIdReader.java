@@ -1,6 +1,7 @@
 package flip.agent.config;
 
 import flip.agent.config.json.ProblemText;
+import flip.agent.os.Interfaces;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import java.util.Collection;
@@ -52,7 +53,7 @@ final class LocalIdReader {
     /** The only server whose address an interface of this host has. No host name is looked up. */
     private static Optional<ServerId> byAddress(Collection<Server> servers) {
         List<Server> here = servers.stream()
-                .filter(server -> server.hosts().stream().anyMatch(HostAddress::isOfThisHost))
+                .filter(server -> server.hosts().stream().anyMatch(Interfaces::hasAddress))
                 .toList();
         return here.size() == 1 ? Optional.of(here.get(0).id()) : Optional.empty();
     }

@@ -26,16 +26,18 @@ final class LocalSettingsReader {
     private final JsonFields file;
     private final Path path;
     private final Path folder;
+    private final ScriptsDirs defaultScriptsDirs;
 
     /**
      * Makes a reader.
      *
      * @param path of the file, even if it does not exist
      */
-    LocalSettingsReader(JsonFields file, Path path) {
+    LocalSettingsReader(JsonFields file, Path path, ScriptsDirs defaultScriptsDirs) {
         this.file = file;
         this.path = path;
         this.folder = FileAccess.folderOf(path);
+        this.defaultScriptsDirs = defaultScriptsDirs;
     }
 
     /** Settings that do not depend on which server this is. */
@@ -63,8 +65,7 @@ final class LocalSettingsReader {
 
     private Own read(Optional<SharedSecrets> keys) {
         ScriptsDirs dirs = scriptsDirs();
-        Optional<JsonFields> admin =
-                file.object().find("admin").flatMap(it -> JsonFields.of(it, ConfigKeys.ADMIN, file.problems()));
+        Optional<JsonFields> admin = file.section("admin", ConfigKeys.ADMIN);
         return new Own(
                 keys,
                 file.choice("log_level", LEVELS).orElse(Level.INFO),
@@ -74,12 +75,9 @@ final class LocalSettingsReader {
                 file.path("plugins_dir", folder).orElse(folder.resolve("plugins")),
                 bind(),
                 admin.flatMap(it -> socket(it, "admin", "management")),
-                admin.flatMap(this::http),
-                file.object()
-                        .find("elections")
-                        .flatMap(it -> JsonFields.of(it, ConfigKeys.ELECTIONS, file.problems()))
-                        .flatMap(it -> socket(it, "elections", "election")),
-                SupervisionReader.program(file, "alert"));
+                admin.flatMap(it -> it.section("http", ConfigKeys.HTTP)).map(this::http),
+                file.section("elections", ConfigKeys.ELECTIONS).flatMap(it -> socket(it, "elections", "election")),
+                ProgramReader.read(file, "alert"));
     }
 
     private Optional<String> bind() {
@@ -98,12 +96,12 @@ final class LocalSettingsReader {
     private ScriptsDirs scriptsDirs() {
         Optional<Json> written = file.object().find("scripts_dir");
         if (written.isEmpty()) {
-            return DefaultPaths.scriptsDirs(path);
+            return defaultScriptsDirs;
         }
         ImmutableList<Json> items = file.object().items("scripts_dir");
         ImmutableList.Builder<Path> dirs = ImmutableList.builder();
         for (Json item : items.isEmpty() ? ImmutableList.of(written.get()) : items) {
-            Optional<Path> dir = DefaultPaths.of(folder, item);
+            Optional<Path> dir = JsonFields.path(folder, item);
             if (dir.isEmpty()) {
                 file.problems()
                         .error(
@@ -134,11 +132,35 @@ final class LocalSettingsReader {
         return paths.build();
     }
 
-    private Optional<HttpSettings> http(JsonFields admin) {
-        return admin.object()
-                .find("http")
-                .flatMap(it -> JsonFields.of(it, ConfigKeys.HTTP, file.problems()))
-                .map(it -> HttpSettings.read(it, folder));
+    /** Opens none of the files. A missing certificate must not keep the agent from starting. */
+    private HttpSettings http(JsonFields http) {
+        String remedy = "Write \"127.0.0.1\" for this host only, or the address of this server.";
+        String text = http.text("ip", remedy).orElse(HttpSettings.DEFAULT_IP);
+        Optional<IpAddress> ip = IpAddress.parseVirtual(text);
+        if (ip.isEmpty()) {
+            http.refuse("ip", "ip must be an address without port or zone, not " + ProblemText.quoted(text), remedy);
+        }
+        Optional<Path> tokenFile = http.path("token_file", folder);
+        Optional<Path> readTokenFile = http.path("read_token_file", folder);
+        if (tokenFile.isPresent() && tokenFile.equals(readTokenFile)) {
+            http.refuse(
+                    "read_token_file",
+                    "read_token_file and token_file are the same file",
+                    "Give each token its own file.");
+        }
+        return new HttpSettings(
+                ip.or(() -> IpAddress.parse(HttpSettings.DEFAULT_IP)).orElseThrow(),
+                http.integer("port", 1, 65_535).map(Long::intValue).orElse(HttpSettings.DEFAULT_PORT),
+                tokenFile,
+                readTokenFile,
+                http.section("tls", ConfigKeys.TLS).flatMap(this::tls));
+    }
+
+    private Optional<HttpSettings.Tls> tls(JsonFields tls) {
+        tls.require("cert_file", "Give the path of the PEM file with the certificate and its chain.");
+        tls.require("key_file", "Give the path of the PEM file with the private key.");
+        Optional<Path> keyFile = tls.path("key_file", folder);
+        return tls.path("cert_file", folder).flatMap(cert -> keyFile.map(key -> new HttpSettings.Tls(cert, key)));
     }
 
     private Optional<Path> socket(JsonFields section, String key, String kind) {

@@ -87,10 +87,7 @@ final class LogSettingsReader {
 
     private static Optional<ImmutableSet<Severity>> mask(JsonFields log) {
         ConfigKeys keys = ConfigKeys.keys("mask", SEVERITIES.keySet().toArray(String[]::new));
-        return log.object()
-                .find("mask")
-                .flatMap(mask -> JsonFields.of(mask, keys, log.problems()))
-                .map(LogSettingsReader::enabled);
+        return log.section("mask", keys).map(LogSettingsReader::enabled);
     }
 
     private static ImmutableSet<Severity> enabled(JsonFields mask) {

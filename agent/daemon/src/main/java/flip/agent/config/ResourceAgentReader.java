@@ -5,14 +5,17 @@ import com.google.common.collect.ImmutableSet;
 import flip.agent.address.AddressOptions;
 import flip.agent.config.json.CanonicalJson;
 import flip.agent.config.json.Json;
+import flip.agent.config.json.Located;
 import flip.agent.config.json.ProblemText;
 import flip.agent.config.json.SourcePosition;
 import flip.systems.catalog.AddressTools;
 import flip.systems.catalog.ResourceAgent;
+import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Reads the steps of a system: a driver, {@code alive} and {@code down}, and a job. */
-public final class ResourceAgentReader {
+final class ResourceAgentReader {
     private static final String DRIVER = "driver";
     private static final String KERNEL_LEASE = "kernel_lease";
 
@@ -30,22 +33,9 @@ public final class ResourceAgentReader {
         return fields.has("alive") || fields.has("down");
     }
 
-    private boolean isIpDriver() {
-        return fields.object()
-                .find(DRIVER)
-                .flatMap(Json::scalar)
-                .filter(AddressTools::acquires)
-                .isPresent();
-    }
-
     /** Keys of a config that can change while its datum is held. They only concern the watch and the next takeover. */
     Set<String> changeableKeys(Json.ObjectNode config) {
-        boolean isAddress = fields.object()
-                .find(isDriver() ? DRIVER : "alive")
-                .flatMap(Json::scalar)
-                .filter(AddressTools::acquires)
-                .isPresent();
-        if (!isAddress) {
+        if (!holdsAddresses(fields.object())) {
             return ImmutableSet.of();
         }
         // A driver releases an address by the config with which it has acquired it.
@@ -63,7 +53,7 @@ public final class ResourceAgentReader {
                 .flatMap(Json::scalar)
                 .filter(WatchedAddresses::isLoopback)
                 .isPresent();
-        if (!isIpDriver() || written || loopback) {
+        if (!isDriver() || !holdsAddresses(fields.object()) || written || loopback) {
             return config;
         }
         SourcePosition position = config.position();
@@ -123,7 +113,7 @@ public final class ResourceAgentReader {
 
     private String name(String key, String remedy) {
         String name = fields.text(key, remedy).orElse("");
-        if (!isScript(name)) {
+        if (!ProgramReader.isScript(name)) {
             fields.refuse(
                     key,
                     key + " must be the name of a script or an absolute path, not " + ProblemText.quoted(name),
@@ -132,10 +122,20 @@ public final class ResourceAgentReader {
         return name;
     }
 
-    static boolean isScript(String name) {
-        return name.indexOf('/') <= 0
-                && !name.equals(".")
-                && !name.equals("..")
-                && name.chars().noneMatch(Character::isISOControl);
+    /** Finds the names of the driver and the scripts of a system. */
+    static List<Located<String>> names(Json.ObjectNode system) {
+        return Stream.of(DRIVER, "alive", "down")
+                .flatMap(key -> system.find(key).stream())
+                .flatMap(value -> value.scalar().map(name -> new Located<>(name, value.position())).stream())
+                .toList();
+    }
+
+    /** Returns whether {@code ip_up} or {@code ip_driver} holds the data of a system. */
+    static boolean holdsAddresses(Json.ObjectNode system) {
+        return system.find(DRIVER)
+                .or(() -> system.find("alive"))
+                .flatMap(Json::scalar)
+                .filter(AddressTools::acquires)
+                .isPresent();
     }
 }

@@ -49,12 +49,10 @@ final class ServersReader {
 
     private final TreeMap<String, SourcePosition> endpoints = new TreeMap<>();
 
-    ServersReader(JsonFields file) {
+    ServersReader(JsonFields file, Json.ObjectNode systems) {
         this.file = file;
         this.problems = file.problems();
-        this.systems = file.object().object("cluster").object("system").members().stream()
-                .map(Json.Member::key)
-                .collect(toImmutableSet());
+        this.systems = systems.members().stream().map(Json.Member::key).collect(toImmutableSet());
     }
 
     /** Reads all servers with a valid id. Other errors in them become problems. */

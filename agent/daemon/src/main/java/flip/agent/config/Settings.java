@@ -3,7 +3,11 @@ package flip.agent.config;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
 import flip.agent.config.json.Problem;
+import flip.agent.os.HostSyntax;
+import flip.agent.os.Interfaces;
+import flip.agent.os.IpAddress;
 import flip.agent.os.SocketFile;
+import flip.membership.protocol.Roster;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
@@ -91,7 +95,7 @@ public record Settings(
     /** The first of {@link #bindHosts} that this host has now, or else the first. One path is enough for a start. */
     public String bindHost() {
         return bindHosts().stream()
-                .filter(HostAddress::isOfThisHost)
+                .filter(Interfaces::hasAddress)
                 .findFirst()
                 .orElse(bindHosts().get(0));
     }
@@ -116,6 +120,33 @@ public record Settings(
 
     /** Tells whether the whole cluster is on loopback. Nothing counts as unsafe there. */
     public boolean isTrial() {
-        return HostSecurityCheck.isTrial(clusterSpec.configuration().roster().servers(), bind);
+        return isTrial(clusterSpec.configuration().roster().servers(), bind);
+    }
+
+    /**
+     * Tells whether no other server has the address of this one. Only then can the server use the default paths.
+     * Otherwise each server gets paths of its own.
+     */
+    public static boolean isAlone(ClusterSpec clusterSpec, ServerId self) {
+        Roster roster = clusterSpec.configuration().roster();
+        List<String> own = roster.find(self).stream()
+                .flatMap(server -> server.hosts().stream())
+                .map(HostSyntax::canonical)
+                .toList();
+        return roster.servers().stream()
+                .filter(server -> !server.id().equals(self))
+                .flatMap(server -> server.hosts().stream())
+                .map(HostSyntax::canonical)
+                .noneMatch(own::contains);
+    }
+
+    /** Like {@link #isTrial()}, for a file that has no settings yet. */
+    public static boolean isTrial(List<Server> servers, Optional<String> bind) {
+        return servers.stream().flatMap(server -> server.hosts().stream()).allMatch(Settings::isLoopback)
+                && bind.stream().allMatch(Settings::isLoopback);
+    }
+
+    private static boolean isLoopback(String host) {
+        return IpAddress.parse(host).filter(IpAddress::isLoopback).isPresent() || host.equals("localhost");
     }
 }

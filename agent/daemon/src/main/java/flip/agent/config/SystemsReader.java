@@ -4,23 +4,23 @@ import static com.google.common.collect.ImmutableList.toImmutableList;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
-import com.google.common.collect.ImmutableSortedMap;
+import flip.agent.config.WrittenCluster.WrittenCheck;
+import flip.agent.config.WrittenCluster.WrittenSystem;
 import flip.agent.config.json.CanonicalJson;
 import flip.agent.config.json.Json;
 import flip.agent.config.json.ProblemText;
 import flip.agent.config.json.Problems;
 import flip.membership.protocol.Roster;
 import flip.membership.protocol.Server;
-import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
-import flip.membership.wire.ConditionCodec;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import java.time.Duration;
-import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Reads {@code cluster.system}, as it is for one server. */
@@ -66,40 +66,18 @@ final class SystemsReader {
         this.configs = new ScriptConfigs(problems);
     }
 
-    ImmutableSortedMap<String, SystemSpec> read() {
+    /** Returns the systems, sorted by name. */
+    List<WrittenSystem> read() {
         Json.ObjectNode shared = cluster.object("config", OBJECT);
         Json.ObjectNode named = cluster.object("system", "Write the systems by name: {\"ip\": { ... }}.");
-        ImmutableSortedMap.Builder<String, SystemSpec> systems = ImmutableSortedMap.naturalOrder();
+        TreeMap<String, WrittenSystem> systems = new TreeMap<>();
         for (Json.Member member : named.members()) {
             if (isName(member)) {
                 JsonFields.of(member.value(), ConfigKeys.SYSTEM, problems)
-                        .map(fields -> system(member, fields, shared))
-                        .ifPresent(system -> systems.put(system.name(), system));
+                        .ifPresent(fields -> systems.put(member.key(), system(member, fields, shared)));
             }
         }
-        ImmutableSortedMap<String, SystemSpec> all = systems.buildOrThrow();
-        checkRoomForConditions(named, all.values());
-        return all;
-    }
-
-    /** A view must have room for the case that all systems fail on all servers. */
-    private void checkRoomForConditions(Json.ObjectNode named, Collection<SystemSpec> systems) {
-        int room = ServerConditions.MAX_TOTAL_BYTES - ServerConditions.MAX_TOTAL_REASON_BYTES;
-        long needed = 0;
-        for (SystemSpec spec : systems) {
-            for (ServerId server : spec.servers()) {
-                needed += ConditionCodec.maxBytes(
-                        server, spec.name(), spec.supervision().fence().isPresent());
-            }
-        }
-        if (needed > room) {
-            problems.error(
-                    named.position(),
-                    ("the health reports of all systems on all their servers could take %d bytes, but"
-                                    + " the limit is %d")
-                            .formatted(needed, room),
-                    "Use fewer systems, fewer servers for each, or shorter names.");
-        }
+        return List.copyOf(systems.values());
     }
 
     private boolean isName(Json.Member member) {
@@ -108,7 +86,7 @@ final class SystemsReader {
         return fault.isEmpty();
     }
 
-    private SystemSpec system(Json.Member member, JsonFields fields, Json.ObjectNode shared) {
+    private WrittenSystem system(Json.Member member, JsonFields fields, Json.ObjectNode shared) {
         String name = member.key();
         ImmutableList<ServerId> carriers = carriers(name);
         if (carriers.isEmpty()) {
@@ -147,7 +125,9 @@ final class SystemsReader {
                     "a system that follows a leader cannot prefer a server",
                     "Remove \"prefer\" from the \"data\" of system " + name + ".");
         }
-        Supervision supervision = new SupervisionReader(fields).read(kind);
+        List<WrittenCheck> health = new HealthCheckReader(fields).read();
+        Supervision supervision = new SupervisionReader(fields)
+                .read(kind, health.stream().map(WrittenCheck::check).collect(toImmutableList()));
         Duration handoverTimeout =
                 supervision.execution().scriptTimeout().orElse(Duration.ZERO).plusSeconds(30);
         ImmutableList<ResourceAgent> steps = agentReader.read();
@@ -169,8 +149,12 @@ final class SystemsReader {
                         .orElse(agentReader.isDriver() && !agentReader.hasScripts() ? PARALLEL_REQUESTS : 8L)
                         .intValue(),
                 supervision);
-        LingerCheck.check(spec, fields);
-        return spec.with(PartitionSettings.guard(fields, spec, hasClusterGuard));
+        return new WrittenSystem(
+                spec.with(PartitionSettings.guard(fields, spec, hasClusterGuard)),
+                fields.positions(),
+                health,
+                ResourceAgentReader.names(fields.object()),
+                ProgramReader.ofSystem(fields.object()));
     }
 
     /** Servers that carry the system, in the order of the roster. */

@@ -1,5 +1,6 @@
 package flip.agent.config;
 
+import com.google.gson.JsonParser;
 import flip.agent.config.json.Problem;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Witness;
@@ -17,21 +18,20 @@ public final class Tiebreaker {
     public static final String REMEDY = "Add a witness or an arbiter, as docs/guides/witness.md describes. If you want"
             + " no automatic failover, write \"quorum\": 2.";
 
+    /** The weaker promise of a gateway as witness, as a clause. All commands use these words. */
+    public static final String GATEWAY_RISK =
+            "a gateway witness risks a split brain, because both servers can hold the same address"
+                    + " while they can reach the gateway but not each other";
+
     private Tiebreaker() {}
 
     /** Returns whether a configuration has two voters, and neither a witness nor a {@code quorum}. */
     public static boolean isMissing(ClusterConfig configuration) {
         return configuration.roster().voters().size() == 2
                 && configuration.witness().equals(Witness.NONE)
-                && !new ConfigEdit(Document.filePart(configuration.text()))
-                        .json()
+                && !JsonParser.parseString(Document.filePart(configuration.text()))
+                        .getAsJsonObject()
                         .has("quorum");
-    }
-
-    static void check(JsonFields file, ClusterConfig configuration) {
-        if (isMissing(configuration)) {
-            file.problems().unsafe(file.position("servers"), MISSING, REMEDY);
-        }
     }
 
     /** Returns whether this problem of a file is the missing tiebreaker. */

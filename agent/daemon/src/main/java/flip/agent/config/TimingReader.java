@@ -1,32 +1,21 @@
 package flip.agent.config;
 
 import com.google.common.collect.Comparators;
-import com.google.common.collect.ImmutableMap;
 import flip.membership.protocol.Roster;
 import flip.membership.protocol.Timing;
 import java.time.Duration;
 import java.util.Optional;
 
 /** Reads the timings of the protocol: a profile, and single values that replace parts of it. */
-public final class TimingReader {
-    private static final Duration MATURE = Duration.ofSeconds(5);
+final class TimingReader {
     private static final Duration MIN_GUARD = Duration.ofMillis(50);
     private static final Duration MIN_INTERVAL = Duration.ofMillis(10);
-    private static final int PING_PER_INTERVAL = 3;
-
-    private static final Timing LAN = profile(250, 1000, 375);
-
-    /** The profile for servers that a backup may pause. It is as tolerant as keepalived with {@code advert_int 1}. */
-    public static final Timing VM = profile(500, 3000, 375);
-
-    private static final ImmutableMap<String, Timing> PROFILES =
-            ImmutableMap.of("lan", LAN, "fast", profile(100, 250, 60), "vm", VM, "wan", profile(5000, 15000, 3000));
 
     private TimingReader() {}
 
     /** Reads the timings. Empty, with a problem, when they are unsafe or useless. */
     static Optional<Timing> read(JsonFields file) {
-        Timing profile = file.choice("profile", PROFILES).orElse(LAN);
+        Timing profile = file.choice("profile", Profiles.BY_NAME).orElse(Profiles.LAN);
         Optional<Duration> interval = file.duration("gossip_interval", Duration.ZERO);
         Optional<Duration> written = file.duration("ping_timeout", Duration.ZERO);
         return read(file, profile, interval.orElseGet(() -> intervalFor(written, profile)), written);
@@ -73,14 +62,5 @@ public final class TimingReader {
             checked(interval, interval.plusMillis(1), guard, mature, pings, file);
         }
         return Optional.empty();
-    }
-
-    private static Timing profile(long interval, long timeout, long guard) {
-        return new Timing(
-                Duration.ofMillis(interval),
-                Duration.ofMillis(timeout),
-                Duration.ofMillis(guard),
-                MATURE,
-                PING_PER_INTERVAL);
     }
 }

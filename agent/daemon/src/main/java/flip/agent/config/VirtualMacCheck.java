@@ -1,13 +1,15 @@
 package flip.agent.config;
 
-import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import flip.agent.address.VirtualMac;
-import flip.agent.config.json.Json;
+import flip.agent.config.WrittenAddresses.AddressSystem;
+import flip.agent.config.WrittenAddresses.Config;
+import flip.agent.config.WrittenAddresses.FloatingIp;
 import flip.agent.config.json.ProblemText;
 import flip.agent.config.json.Problems;
 import flip.agent.config.json.SourcePosition;
 import flip.membership.protocol.ServerId;
+import flip.systems.catalog.AddressSettings;
 import flip.systems.catalog.SystemSpec;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,29 +25,19 @@ final class VirtualMacCheck {
     /** A MAC in the config of a system gets one error, not one for each of its data. */
     private final Set<SourcePosition> reported = new HashSet<>();
 
-    /**
-     * An item of a system's {@code data}: a datum or a group.
-     *
-     * @param spec the keys of the system
-     */
-    record Item(String system, Json.ObjectNode spec, SourcePosition position) {
-        private boolean is(SystemSpec.Kind kind) {
-            return SystemsReader.KINDS.get(text(spec, "type")) == kind;
-        }
-
-        private boolean movesWith(Item other) {
-            return system.equals(other.system) && (position.equals(other.position) || is(SystemSpec.Kind.SINGLETON));
-        }
-    }
-
-    private record Use(
-            VirtualMac mac,
-            SourcePosition position,
-            Item item,
-            String datum,
-            ImmutableMap<ServerId, String> interfaces) {
+    private record Use(VirtualMac mac, SourcePosition position, AddressSystem system, FloatingIp datum) {
         String user() {
-            return ProblemText.quoted(datum) + " of system " + item.system();
+            return ProblemText.quoted(datum.id()) + " of system " + system.name();
+        }
+
+        boolean movesWith(Use other) {
+            return system.name().equals(other.system.name())
+                    && (datum.item().equals(other.datum.item()) || system.kind() == SystemSpec.Kind.SINGLETON);
+        }
+
+        Map<ServerId, String> interfaces() {
+            return Maps.transformValues(
+                    datum.configs(), it -> it.settings().interfaceName().orElse(""));
         }
     }
 
@@ -53,50 +45,46 @@ final class VirtualMacCheck {
         this.problems = problems;
     }
 
-    /**
-     * Checks one datum, also against those before it.
-     *
-     * @param configs its config on each server that carries the system
-     */
-    void check(Item item, String datum, Map<ServerId, Json.ObjectNode> configs) {
-        Optional<Json.ObjectNode> withMac =
-                configs.values().stream().filter(it -> mac(it).isPresent()).findFirst();
+    /** Checks one datum, also against those before it. */
+    void check(AddressSystem system, FloatingIp datum) {
+        Optional<Config> withMac = datum.configs().values().stream()
+                .filter(it -> mac(it.settings()).isPresent())
+                .findFirst();
         if (withMac.isEmpty()) {
             return;
         }
         Use use = new Use(
-                mac(withMac.get()).orElseThrow(),
-                withMac.get().find("mac").orElseThrow().position(),
-                item,
-                datum,
-                ImmutableMap.copyOf(Maps.transformValues(configs, it -> text(it, "interface"))));
-        if (item.spec().find("driver").isEmpty()) {
+                mac(withMac.get().settings()).orElseThrow(),
+                withMac.get().positions().of("mac"),
+                system,
+                datum);
+        if (system.scripts().isPresent()) {
             refuse(
                     use,
-                    "cannot be moved by the scripts of system " + item.system(),
+                    "cannot be moved by the scripts of system " + system.name(),
                     "Write \"driver\": \"ip_driver\" in place of \"alive\" and \"down\".");
-        } else if (item.is(SystemSpec.Kind.REPLICATE)) {
+        } else if (system.kind() == SystemSpec.Kind.REPLICATE) {
             refuse(
                     use,
-                    "would be on every server of system " + item.system(),
+                    "would be on every server of system " + system.name(),
                     "Remove \"mac\", or choose another \"type\".");
         }
-        configs.forEach((server, config) -> checkServer(use, server, config));
+        datum.configs().forEach((server, config) -> checkServer(use, server, config.settings()));
         Use first = firstUseByLink.putIfAbsent(use.mac().linkIndex(), use);
         if (first != null) {
             checkSharing(first, use);
         }
     }
 
-    private void checkServer(Use use, ServerId server, Json.ObjectNode config) {
+    private void checkServer(Use use, ServerId server, AddressSettings config) {
         if (!mac(config).equals(Optional.of(use.mac()))) {
             refuse(
                     use,
                     "would not move to server " + server + " with " + use.user(),
                     "Write \"mac\" in the config of the address or group, and not in that of a server.");
-        } else if (WatchedAddresses.isLoopback(text(config, "interface"))) {
+        } else if (WatchedAddresses.isLoopback(config.interfaceName().orElse(""))) {
             refuse(use, "cannot be on a loopback", "Remove \"mac\", or choose an Ethernet interface.");
-        } else if (config.find("label").isPresent()) {
+        } else if (config.label().isPresent()) {
             refuse(
                     use,
                     "cannot be used with \"label\"",
@@ -110,7 +98,7 @@ final class VirtualMacCheck {
         String both = first.user() + " and " + use.user();
         if (!first.mac().equals(use.mac())) {
             refuse(use, "would get the same macvlan interface as " + first.mac(), "Change its last byte.");
-        } else if (!first.item().movesWith(use.item())) {
+        } else if (!first.movesWith(use)) {
             refuse(
                     use,
                     "could be on two servers at once, with " + both,
@@ -126,11 +114,7 @@ final class VirtualMacCheck {
         }
     }
 
-    private static Optional<VirtualMac> mac(Json.ObjectNode config) {
-        return config.find("mac").flatMap(Json::scalar).flatMap(VirtualMac::parse);
-    }
-
-    private static String text(Json.ObjectNode object, String key) {
-        return object.find(key).flatMap(Json::scalar).orElse("");
+    private static Optional<VirtualMac> mac(AddressSettings config) {
+        return config.mac().flatMap(VirtualMac::parse);
     }
 }

@@ -71,7 +71,7 @@ public final class WatchedAddresses {
      * take the others' addresses for misplaced.
      */
     public static ImmutableSet<Watched> all(ClusterSpec clusterSpec, ServerId self) {
-        if (!DefaultPaths.isAlone(clusterSpec, self)) {
+        if (!Settings.isAlone(clusterSpec, self)) {
             return ImmutableSet.of();
         }
         return of(

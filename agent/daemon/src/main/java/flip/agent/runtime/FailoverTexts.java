@@ -2,7 +2,7 @@ package flip.agent.runtime;
 
 import flip.agent.api.Failover;
 import flip.agent.config.Guarantees;
-import flip.agent.config.TimingReader;
+import flip.agent.config.Profiles;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
@@ -112,7 +112,7 @@ final class FailoverTexts {
     }
 
     private static String stallAdvice(ServerId self, Duration stall, Timing timing) {
-        Timing vm = TimingReader.VM;
+        Timing vm = Profiles.VM;
         boolean isVmEnough = timing.pingTimeout().compareTo(vm.pingTimeout()) < 0
                 && stall.plus(vm.gossipInterval().multipliedBy(2)).compareTo(vm.pingTimeout()) <= 0;
         return "%s had stalled for %d ms. ".formatted(self, stall.toMillis())

@@ -2,6 +2,7 @@ package flip.agent.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flip.agent.config.json.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -111,7 +112,7 @@ class HostSecurityCheckTest {
     /** `flip config --save` asks so. Indentation makes nested lists of the cluster much longer. */
     @Test
     void aTextIsRefusedIfItsFileWouldBeTooLarge() {
-        String largest = SAFE + " ".repeat(ConfigurationFile.MAX_BYTES - SAFE.length());
+        String largest = SAFE + " ".repeat(TextFile.MAX_BYTES - SAFE.length());
 
         assertThat(read(largest)).isInstanceOf(ReadResult.Accepted.class);
         assertThat(read(largest + " ").errors()).contains("has more than 4194304 bytes");

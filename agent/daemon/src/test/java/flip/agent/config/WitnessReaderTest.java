@@ -60,9 +60,9 @@ class WitnessReaderTest {
 
     @Test
     void theRiskOfAGatewayMustBeAccepted() {
-        assertThat(Fixtures.problems(GATEWAY.replace("true", "false"))).contains(Guarantees.GATEWAY_RISK);
+        assertThat(Fixtures.problems(GATEWAY.replace("true", "false"))).contains(Tiebreaker.GATEWAY_RISK);
         assertThat(Fixtures.problems(GATEWAY.replace(", \"accept_two_owners\": true", "")))
-                .contains(Guarantees.GATEWAY_RISK);
+                .contains(Tiebreaker.GATEWAY_RISK);
     }
 
     @Test
@@ -106,8 +106,8 @@ class WitnessReaderTest {
                 .contains(
                         "Failover: when a server fails, the others wait at most 1.375 s",
                         "the witness has 500 ms to answer")
-                .doesNotContain("There is no failover", "each voter keeps", Guarantees.GATEWAY_RISK);
-        assertThat(guarantees(GATEWAY)).contains(Guarantees.GATEWAY_RISK, "Apart from the gateway's risk");
+                .doesNotContain("There is no failover", "each voter keeps", Tiebreaker.GATEWAY_RISK);
+        assertThat(guarantees(GATEWAY)).contains(Tiebreaker.GATEWAY_RISK, "Apart from the gateway's risk");
     }
 
     private static String guarantees(String text) {

@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.math.BigInteger;
 import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
@@ -41,6 +43,19 @@ public final class Interfaces {
             Splitter.on(CharMatcher.anyOf(":@\\ ")).omitEmptyStrings();
 
     private Interfaces() {}
+
+    /** Whether an interface of this host has the address. The result is false for a name, which is not looked up. */
+    public static boolean hasAddress(String address) {
+        Optional<IpAddress> literal = IpAddress.parse(address);
+        if (literal.isEmpty()) {
+            return false;
+        }
+        try {
+            return NetworkInterface.getByInetAddress(literal.get().inetAddress()) != null;
+        } catch (SocketException e) {
+            return false; // Without a list of interfaces, an operator has to name the server.
+        }
+    }
 
     /**
      * Returns the primary name of an interface, given that or an alternative name; empty if there is no such interface.

@@ -2,8 +2,8 @@ package flip.agent.cli.cluster;
 
 import flip.agent.cli.common.CliException;
 import flip.agent.config.AgreedSpecReader;
-import flip.agent.config.ConfigurationFile;
 import flip.agent.config.json.Problems;
+import flip.agent.config.json.TextFile;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 
@@ -20,8 +20,8 @@ final class ClusterPartReader {
     static String read(Path file, PrintWriter err, int exitCode) throws CliException {
         Problems problems;
         try {
-            problems = new Problems(file.toString(), ConfigurationFile.text(file), false);
-        } catch (ConfigurationFile.UnreadableFileException e) {
+            problems = new Problems(file.toString(), TextFile.read(file), false);
+        } catch (TextFile.UnreadableFileException e) {
             throw new CliException(exitCode, file + ": " + e.getMessage() + ". " + e.remedy());
         }
         try {

@@ -16,6 +16,7 @@ import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
 import flip.agent.config.Settings;
 import flip.agent.config.json.Problems;
+import flip.agent.config.json.TextFile;
 import flip.agent.control.keys.ClusterKeys;
 import flip.agent.os.FileAccess;
 import flip.agent.os.ShellQuoting;
@@ -111,7 +112,7 @@ final class ConfigCommand implements Callable<Integer> {
         Path before;
         Optional<Path> keyFile = Optional.empty();
         try {
-            String old = ConfigurationFile.text(file);
+            String old = TextFile.read(file);
             ConfigEdit edit = new ConfigEdit(old).clusterPartOf(report.configuration());
             Optional<List<String>> secrets = newSecrets(edit.text(), report);
             secrets.ifPresent(edit::secrets);
@@ -132,7 +133,7 @@ final class ConfigCommand implements Callable<Integer> {
                 keyFile = Optional.of(key);
             }
             write(real, text, real, Files.getPosixFilePermissions(real));
-        } catch (ConfigurationFile.UnreadableFileException e) {
+        } catch (TextFile.UnreadableFileException e) {
             throw new CliException(ExitCode.FAILED, errorPrefix + e.getMessage() + ". " + e.remedy());
         } catch (JsonParseException | IllegalStateException e) {
             throw new CliException(

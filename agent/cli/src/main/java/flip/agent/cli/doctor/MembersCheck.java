@@ -3,11 +3,11 @@ package flip.agent.cli.doctor;
 import flip.agent.api.StatusReport;
 import flip.agent.api.StatusReport.ServerReport;
 import flip.agent.cli.common.DurationText;
-import flip.agent.config.HostAddress;
 import flip.agent.config.Settings;
 import flip.agent.config.Tiebreaker;
 import flip.agent.net.ListenAddress;
 import flip.agent.os.HostNameResolver;
+import flip.agent.os.Interfaces;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
@@ -51,7 +51,7 @@ final class MembersCheck {
         int port = self.port();
         if (agent.isEmpty()) {
             settings.bindHosts().stream()
-                    .filter(host -> host.equals(settings.bindHost()) || HostAddress.isOfThisHost(host))
+                    .filter(host -> host.equals(settings.bindHost()) || Interfaces.hasAddress(host))
                     .forEach(host -> findings.add(port(host, port)));
         }
         // The kernel reserves such a port on one interface only.
@@ -208,7 +208,7 @@ final class MembersCheck {
     }
 
     private static Finding ownAddress(String host) {
-        return HostAddress.isOfThisHost(host)
+        return Interfaces.hasAddress(host)
                 ? Finding.ok("path", host + " is an address of this host")
                 : Finding.warn(
                         "path",

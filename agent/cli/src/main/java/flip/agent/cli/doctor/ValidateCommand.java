@@ -11,6 +11,7 @@ import flip.agent.config.ReadResult;
 import flip.agent.config.Settings;
 import flip.agent.config.json.Problem;
 import flip.agent.config.json.Problems;
+import flip.agent.config.json.TextFile;
 import flip.agent.os.Interfaces;
 import flip.agent.plugins.Plugins;
 import flip.agent.script.ScriptResolver;
@@ -82,8 +83,8 @@ public final class ValidateCommand implements Callable<Integer> {
     private int checkOffline() throws CliException {
         Problems problems;
         try {
-            problems = new Problems(file.toString(), ConfigurationFile.text(file), strict);
-        } catch (ConfigurationFile.UnreadableFileException e) {
+            problems = new Problems(file.toString(), TextFile.read(file), strict);
+        } catch (TextFile.UnreadableFileException e) {
             throw new CliException(ExitCode.FAILED, file + ": " + e.getMessage() + ". " + e.remedy());
         }
         Optional<ClusterSpec> clusterSpec = ConfigurationFile.checkOffline(problems);
@@ -113,13 +114,13 @@ public final class ValidateCommand implements Callable<Integer> {
             return List.of(); // A pipe cannot be read again, and has no folder of scripts.
         }
         ScriptResolver folders = new ScriptResolver(settings.scriptsDirs().folders(), settings.scriptsDirs()::trusts);
-        return HostRequirements.of(file, settings, (kind, name) -> switch (kind) {
+        return HostRequirements.of(file, settings, (need, name) -> switch (need) {
             case INTERFACE ->
                 Interfaces.primaryName(name).isPresent()
                         ? Optional.empty()
                         : Optional.of("this host has no interface " + name + ": `ip link` lists them");
             case PLUGIN -> Plugins.load(settings.pluginsDir()).whyNotCheck(name);
-            default ->
+            case PROGRAM ->
                 folders.find(name) instanceof ScriptResolver.Found.Missing nothing
                         ? Optional.of(nothing.reason())
                         : Optional.empty();

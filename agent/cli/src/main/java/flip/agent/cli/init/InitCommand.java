@@ -17,6 +17,7 @@ import flip.agent.config.Tiebreaker;
 import flip.agent.config.json.Problem;
 import flip.agent.os.FileAccess;
 import flip.agent.os.FlipVersion;
+import flip.agent.os.Interfaces;
 import flip.agent.os.IoErrors;
 import flip.agent.os.IpAddress;
 import flip.membership.protocol.Witness;
@@ -210,7 +211,7 @@ public final class InitCommand implements Callable<Integer> {
         out.println(target + " is written.");
         out.println(cluster.summary());
         out.println();
-        new NextSteps(target, FlipVersion.sourceTree(), HostAddress::isOfThisHost)
+        new NextSteps(target, FlipVersion.sourceTree(), Interfaces::hasAddress)
                 .lines(cluster)
                 .forEach(out::println);
         out.flush();

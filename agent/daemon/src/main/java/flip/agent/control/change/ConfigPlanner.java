@@ -7,7 +7,7 @@ import com.google.common.collect.Streams;
 import flip.agent.config.AgreedSpecReader;
 import flip.agent.config.ConfigDifferences;
 import flip.agent.config.ConfigEdit;
-import flip.agent.config.Guarantees;
+import flip.agent.config.Tiebreaker;
 import flip.agent.control.change.ClusterValidator.FailedCheck;
 import flip.agent.runtime.ClusterAccess.Agreed;
 import flip.membership.protocol.Fitness;
@@ -191,7 +191,7 @@ public final class ConfigPlanner {
             case FENCE_WEAKENED -> weakens + "the `fence` is removed, or gets less time";
             case NOT_YIELDING -> weakens + "`conflict` is no longer `yield`";
             case GUARD_SHORTENED -> weakens + "a shorter `guard` leaves less time to release";
-            case GATEWAY_WITNESS -> "makes " + subjects + " the witness: " + Guarantees.GATEWAY_RISK;
+            case GATEWAY_WITNESS -> "makes " + subjects + " the witness: " + Tiebreaker.GATEWAY_RISK;
         };
     }
 }

@@ -139,7 +139,7 @@ public record HostValidator(
         return IpAddress.parse(host)
                         .filter(it -> !it.inetAddress().isLoopbackAddress())
                         .isPresent()
-                && !HostAddress.isOfThisHost(host);
+                && !Interfaces.hasAddress(host);
     }
 
     private ImmutableSet<String> unusableAddresses(ClusterSpec of) {

@@ -1,6 +1,6 @@
 package flip.agent.control.command;
 
-import flip.agent.config.Guarantees;
+import flip.agent.config.Tiebreaker;
 import flip.membership.protocol.Witness;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.SystemSpec;
@@ -21,7 +21,7 @@ final class RedundancyLosses {
         }
         if (next.configuration().witness() instanceof Witness.Gateway
                 && !(before.configuration().witness() instanceof Witness.Gateway)) {
-            losses.add(Guarantees.GATEWAY_RISK);
+            losses.add(Tiebreaker.GATEWAY_RISK);
         }
         for (SystemSpec spec : next.systems().values()) {
             SystemSpec former = before.systems().get(spec.name());

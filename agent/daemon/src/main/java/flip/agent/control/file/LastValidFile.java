@@ -5,6 +5,7 @@ import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
 import flip.agent.config.Settings;
+import flip.agent.config.json.TextFile;
 import flip.agent.disk.AgentPaths;
 import flip.agent.disk.DataDirException;
 import flip.agent.disk.SideFile;
@@ -31,7 +32,7 @@ public final class LastValidFile {
     /** Copies the file, unless it has errors now. A failure is only logged. */
     public static void update(Path config, Settings running) {
         try {
-            String text = ConfigurationFile.text(config);
+            String text = TextFile.read(config);
             SideFile copy = in(running.dataDir());
             LocalIdSource self = new LocalIdSource.Named(running.self().value());
             if (!copy.read().equals(Optional.of(text))
@@ -39,7 +40,7 @@ public final class LastValidFile {
                     && accepted.settings().dataDir().equals(running.dataDir())) {
                 copy.write(text);
             }
-        } catch (ConfigurationFile.UnreadableFileException | DataDirException e) {
+        } catch (TextFile.UnreadableFileException | DataDirException e) {
             Events.of(EventCode.FILE_FAILED)
                     .publish(
                             "cannot save a copy of {}, with which the agent could start if that file is"

@@ -8,6 +8,7 @@ import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
 import flip.agent.config.RestartKeys;
 import flip.agent.config.Settings;
+import flip.agent.config.json.TextFile;
 import flip.agent.control.keys.ClusterKeys;
 import flip.agent.runtime.ClusterAccess.Agreed;
 import flip.membership.protocol.ClusterConfig;
@@ -78,11 +79,11 @@ public final class LocalConfigFile {
      */
     public boolean has(ClusterSpec spec) {
         try {
-            ClusterSpec own = new AgreedSpecReader(self).read(ConfigurationFile.text(path));
+            ClusterSpec own = new AgreedSpecReader(self).read(TextFile.read(path));
             return ConfigDifferences.paths(
                             own.configuration().text(), spec.configuration().text())
                     .isEmpty();
-        } catch (ConfigurationFile.UnreadableFileException | IllegalArgumentException broken) {
+        } catch (TextFile.UnreadableFileException | IllegalArgumentException broken) {
             return false;
         }
     }

@@ -6,6 +6,7 @@ import flip.agent.config.DefaultPaths;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
 import flip.agent.config.Settings;
+import flip.agent.config.json.TextFile;
 import flip.agent.disk.AgentPaths;
 import flip.agent.disk.DataDirException;
 import flip.agent.disk.StateFile;
@@ -48,7 +49,7 @@ public final class StartSettings {
             // A member starts in spite of a typing error, as soon as its data_dir and its key are there.
             return ConfigurationFile.isRefusedOnAnyHost(config, refused)
                     && !AgentPaths.hasStarted(DefaultPaths.notesDir(config), config);
-        } catch (ConfigurationFile.UnreadableFileException | IOException e) {
+        } catch (TextFile.UnreadableFileException | IOException e) {
             return false; // The start has reported the same trouble.
         }
     }

@@ -1,82 +1,117 @@
 package flip.agent.config;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Range;
-import flip.agent.config.json.Problems;
+import flip.agent.config.WrittenCluster.WrittenSystem;
+import flip.agent.config.WrittenCluster.WrittenWitness;
+import flip.agent.config.json.Json;
+import flip.agent.config.json.Located;
 import flip.agent.config.json.SourcePosition;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Roster;
+import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
 import flip.membership.protocol.Witness;
 import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.Program;
 import flip.systems.catalog.Revision;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.election.ElectionLimits;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
-/** Reads the cluster's part of a configuration. */
-final class ClusterConfigReader {
+/** Reads the cluster's part of a configuration. It finds the sections of the file, and hands each to its reader. */
+public final class ClusterReader {
     private final JsonFields file;
+    private final ImmutableList<ServerEntry> servers;
 
-    ClusterConfigReader(JsonFields file) {
+    /** Reads the servers at once, because the rest depends on which of them this one is. */
+    public ClusterReader(JsonFields file) {
         this.file = file;
+        this.servers = new ServersReader(file, systems(file)).read();
     }
 
-    ImmutableList<ServerEntry> servers() {
-        return new ServersReader(file).read();
+    private static Json.ObjectNode systems(JsonFields file) {
+        return file.object().object("cluster").object("system");
     }
 
-    /** Reads the cluster spec. Empty when there is an error, which is then in the problems. */
-    Optional<ClusterSpec> clusterSpec(ImmutableList<ServerEntry> servers, Optional<ServerId> self) {
-        Problems problems = file.problems();
+    /** Finds the checks, jobs, hooks and the witness that a file names, even if it has errors. */
+    public static ImmutableSet<Program> programs(JsonFields file) {
+        Stream<Program> ofSystems = systems(file).members().stream()
+                .flatMap(system -> system.value().as(Json.ObjectNode.class).stream())
+                .flatMap(system -> ProgramReader.ofSystem(system).stream())
+                .map(Located::value);
+        Optional<Program> ofWitness =
+                file.object().object("witness").find("program").map(ProgramReader::read);
+        return Stream.concat(ofSystems, ofWitness.stream()).collect(ImmutableSet.toImmutableSet());
+    }
+
+    public List<Server> servers() {
+        return servers.stream().map(ServerEntry::server).toList();
+    }
+
+    /** Reads the values, with the overrides of one server. */
+    public WrittenCluster read(Optional<ServerId> self) {
         Optional<Timing> timing = TimingReader.read(file);
-        Optional<Long> version = file.integer("version", 0, ClusterConfig.MAX_VERSION);
+        long version = file.integer("version", 0, ClusterConfig.MAX_VERSION).orElse(0L);
         Optional<Boolean> unused = file.flag("managed_by_file"); // Commands read it from the text.
-        ImmutableSortedMap<String, SystemSpec> systems = file.object()
-                .find("cluster")
-                .flatMap(value -> JsonFields.of(value, ConfigKeys.CLUSTER, problems))
+        List<WrittenSystem> systems = file.section("cluster", ConfigKeys.CLUSTER)
                 .map(cluster -> new SystemsReader(cluster, servers, self, file.has("guard")).read())
-                .orElse(ImmutableSortedMap.of());
-        Optional<Long> quorum = quorum(servers);
-        Duration maxTtl = maxTtl();
-        WitnessReader witnessReader = new WitnessReader(file, servers, systems.values());
-        Witness witness = witnessReader.read();
-        timing.ifPresent(witnessReader::checkHeartbeat);
-        if (problems.hasErrors() || timing.isEmpty() || quorum.isEmpty()) {
+                .orElse(List.of());
+        return new WrittenCluster(
+                file.positions(),
+                servers(),
+                systems,
+                systems(file).position(),
+                file.section("witness", ConfigKeys.WITNESS).map(WitnessReader::read),
+                timing,
+                quorum(),
+                version,
+                maxTtl());
+    }
+
+    /** Reads the addresses as they are on all servers. */
+    public WrittenAddresses addresses() {
+        Json.ObjectNode shared = file.object().object("cluster").object("config");
+        return new WrittenAddresses(
+                AddressReader.serverIps(file.object().object("servers")),
+                new AddressReader(systems(file), shared, servers, file.problems()).read());
+    }
+
+    /** Turns the values into what the core needs. Empty if a reader or a rule has reported an error. */
+    public Optional<ClusterSpec> spec(WrittenCluster cluster) {
+        if (file.problems().hasErrors()
+                || cluster.timing().isEmpty()
+                || cluster.quorum().isEmpty()) {
             return Optional.empty();
         }
         String text = ClusterConfigText.of(file.object());
         try {
             ClusterConfig configuration = new ClusterConfig(
-                            version.orElse(0L),
+                            cluster.version(),
                             ClusterConfigText.digest(text),
-                            quorum.get().intValue(),
-                            Roster.of(servers.stream().map(ServerEntry::server).toList()),
-                            timing.get(),
+                            cluster.quorum().get().intValue(),
+                            Roster.of(cluster.servers()),
+                            cluster.timing().get(),
                             text)
-                    .with(witness);
+                    .with(cluster.witness().map(WrittenWitness::witness).orElse(Witness.NONE));
+            ImmutableSortedMap<String, SystemSpec> systems =
+                    ImmutableSortedMap.copyOf(Maps.uniqueIndex(cluster.specs(), SystemSpec::name));
             ImmutableSortedMap<ServerId, Integer> weights = servers.stream()
                     .filter(entry -> entry.weight() != 1)
                     .collect(ImmutableSortedMap.toImmutableSortedMap(
                             ServerId::compareTo, ServerEntry::id, ServerEntry::weight));
-            return Optional.of(new ClusterSpec(configuration, systems, weights, maxTtl, Revision.FIRST));
+            return Optional.of(new ClusterSpec(configuration, systems, weights, cluster.maxTtl(), Revision.FIRST));
         } catch (IllegalArgumentException e) {
-            problems.error(SourcePosition.WHOLE, String.valueOf(e.getMessage()), "");
+            file.problems().error(SourcePosition.WHOLE, String.valueOf(e.getMessage()), "");
             return Optional.empty();
         }
-    }
-
-    /** The same for a new configuration, with the checks that an agreed one has passed. */
-    Optional<ClusterSpec> checkedClusterSpec(ImmutableList<ServerEntry> servers, Optional<ServerId> self) {
-        Optional<ClusterSpec> clusterSpec = clusterSpec(servers, self);
-        AddressSystems addresses = new AddressSystems(file, servers);
-        addresses.check();
-        clusterSpec.ifPresent(addresses::checkGuard);
-        clusterSpec.ifPresent(it -> HealthTargets.check(file, it));
-        return clusterSpec;
     }
 
     private Duration maxTtl() {
@@ -94,7 +129,7 @@ final class ClusterConfigReader {
         return maxTtl;
     }
 
-    private Optional<Long> quorum(ImmutableList<ServerEntry> servers) {
+    private Optional<Long> quorum() {
         if (servers.isEmpty()) {
             return Optional.empty();
         }
