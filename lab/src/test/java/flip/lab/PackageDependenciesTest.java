@@ -63,8 +63,14 @@ class PackageDependenciesTest {
     /** Each may also use the core and {@code os}. The root package may use them all. */
     private static final String DAEMON_TABLE = """
             api         ->
-            config      -> api config.json address
-            config.json ->
+            config      -> config.json config.value config.read config.rules config.host
+            config.json       ->
+            config.value      -> config.json api address
+            config.read       -> config.json config.value api address
+            config.rules      -> config.json config.value address
+            config.host       -> config.json config.value config.read
+            config.edit       -> config.json config.value config.read
+            config.guarantees -> config.json config.value
             net         ->
             disk        ->
             script      -> config disk process
@@ -82,11 +88,11 @@ class PackageDependenciesTest {
             runtime     -> host api config disk driver dump health hooks net plugins script telemetry
             metrics     -> api net
             control.change  -> runtime api config net script telemetry witness
-            control.keys    -> control.change runtime api config config.json disk net telemetry
+            control.keys    -> control.change runtime api config disk net telemetry
             control.file    -> control.change control.keys runtime api config disk script telemetry
             control.status  -> runtime api config driver net witness
             control.command -> control.change control.keys control.file control.status
-            control.command -> runtime api config config.json disk telemetry
+            control.command -> runtime api config disk telemetry
             control         -> control.command control.status runtime api driver dump metrics telemetry
             http        -> api config telemetry
             """;
@@ -95,15 +101,15 @@ class PackageDependenciesTest {
     private static final String CLI_TABLE = """
             cli.common  -> api config
             cli.demo    -> cli.common cli.init api config dump kernel net
-            cli.doctor  -> cli.common control.file api config config.json health hooks net script address kernel helper.driver helper.jobs
+            cli.doctor  -> cli.common control.file api config health hooks net script address kernel helper.driver helper.jobs
             cli.doctor  -> alert witness plugins
             cli.elect   -> process cli.common api config driver kernel helper.io helper.jobs
-            cli.init    -> cli.common config config.json
-            cli.migrate -> cli.common config address config.json dump
-            cli.cluster -> cli.common control.keys api config config.json script
+            cli.init    -> cli.common config
+            cli.migrate -> cli.common config address dump
+            cli.cluster -> cli.common control.keys api config script
             cli.agent   -> cli.common api config disk net
             cli.status  -> cli.common api config
-            cli.events  -> cli.common api config config.json
+            cli.events  -> cli.common api config
             cli.release -> cli.common config disk driver script
             cli.help    -> cli.common config.json
             cli.debug   -> cli.common api config dump
@@ -142,6 +148,11 @@ class PackageDependenciesTest {
             allow(name, List.of("flip.agent.os"));
             allow("flip.agent", List.of(name));
         }
+        // Whoever may load a configuration may use these too. The readers and the rules stay behind that door.
+        List<String> offered = Stream.of("json", "value", "host", "edit", "guarantees")
+                .map("flip.agent.config."::concat)
+                .toList();
+        List.copyOf(allowed.predecessors("flip.agent.config")).forEach(name -> allow(name, offered));
         allow("flip.agent", core);
         allow("flip.agent", List.of("flip.agent.os"));
         allow("flip.agent.cli", List.of("flip.agent"));

@@ -751,7 +751,7 @@ class AgentClusterTest {
         return running.exit().join();
     }
 
-    private flip.agent.config.Settings settings(String id) {
+    private flip.agent.config.value.Settings settings(String id) {
         ReadResult readResult = StartSettings.read(file(id), new LocalIdSource.Named(id));
         assertThat(readResult).as(readResult.report()).isInstanceOf(ReadResult.Accepted.class);
         return ((ReadResult.Accepted) readResult).settings();

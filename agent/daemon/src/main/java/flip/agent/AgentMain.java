@@ -3,7 +3,7 @@ package flip.agent;
 import flip.agent.api.StatusReport;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
-import flip.agent.config.Settings;
+import flip.agent.config.value.Settings;
 import flip.agent.control.file.StartSettings;
 import flip.agent.os.Signals;
 import flip.agent.os.TextSanitizer;

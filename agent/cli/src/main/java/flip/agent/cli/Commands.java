@@ -28,7 +28,7 @@ import flip.agent.cli.migrate.ImportCommand;
 import flip.agent.cli.release.ReleaseCommand;
 import flip.agent.cli.status.PlanCommand;
 import flip.agent.cli.status.StatusCommand;
-import flip.agent.config.DefaultPaths;
+import flip.agent.config.host.DefaultPaths;
 import flip.agent.os.FlipVersion;
 import flip.agent.os.TextSanitizer;
 import java.io.PrintStream;

@@ -7,7 +7,7 @@ import flip.agent.api.EventCode;
 import flip.agent.api.Failover;
 import flip.agent.api.Problem;
 import flip.agent.api.StatusReport;
-import flip.agent.config.Settings;
+import flip.agent.config.value.Settings;
 import flip.agent.hooks.ProgramRunner;
 import flip.agent.os.TextSanitizer;
 import flip.agent.os.Threads;

@@ -2,6 +2,8 @@ package flip.agent.config;
 
 import flip.agent.config.json.Problem;
 import flip.agent.config.json.Problems;
+import flip.agent.config.read.ClusterReader;
+import flip.agent.config.read.JsonFields;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ClusterSpecReader;

@@ -1,6 +1,9 @@
 package flip.agent.config;
 
 import flip.agent.config.json.Problems;
+import flip.agent.config.read.ClusterReader;
+import flip.agent.config.rules.ClusterRules;
+import flip.agent.config.value.WrittenCluster;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
 import java.util.Optional;

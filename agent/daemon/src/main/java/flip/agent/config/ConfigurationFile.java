@@ -1,11 +1,20 @@
 package flip.agent.config;
 
 import com.google.common.collect.ImmutableList;
+import flip.agent.config.host.DefaultPaths;
+import flip.agent.config.host.HostSecurityCheck;
 import flip.agent.config.json.Json;
 import flip.agent.config.json.Problem;
 import flip.agent.config.json.Problems;
 import flip.agent.config.json.SourcePosition;
 import flip.agent.config.json.TextFile;
+import flip.agent.config.read.ClusterReader;
+import flip.agent.config.read.JsonFields;
+import flip.agent.config.read.LocalSettingsReader;
+import flip.agent.config.rules.ClusterRules;
+import flip.agent.config.value.ElectionSettings;
+import flip.agent.config.value.Settings;
+import flip.agent.config.value.WrittenCluster;
 import flip.agent.os.FileAccess;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;

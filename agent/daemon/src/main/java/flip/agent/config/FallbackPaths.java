@@ -1,6 +1,9 @@
 package flip.agent.config;
 
 import com.google.common.collect.ImmutableList;
+import flip.agent.config.host.DefaultPaths;
+import flip.agent.config.read.LocalSettingsReader;
+import flip.agent.config.value.ScriptsDirs;
 import flip.agent.os.FileAccess;
 import java.nio.file.Path;
 import java.util.Optional;

@@ -1,6 +1,7 @@
 package flip.agent.config;
 
 import flip.agent.config.json.ProblemText;
+import flip.agent.config.read.JsonFields;
 import flip.agent.os.Interfaces;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;

@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import com.google.common.collect.ImmutableList;
 import flip.agent.config.json.Problem;
+import flip.agent.config.value.Settings;
 
 /** Result of reading a configuration file. */
 public sealed interface ReadResult {

@@ -1,4 +1,7 @@
-/** The configuration file as typed values. Each problem in it is reported with its position. */
+/**
+ * Loads a configuration. It leads the text through {@code json}, {@code read}, {@code rules} and {@code host}, and
+ * returns the types of {@code value}, or each problem with its position.
+ */
 @NullMarked
 package flip.agent.config;
 

@@ -5,7 +5,7 @@ import com.google.common.collect.ImmutableSortedSet;
 import flip.agent.api.ElectionReport;
 import flip.agent.api.EventCode;
 import flip.agent.api.Problem;
-import flip.agent.config.ElectionSettings;
+import flip.agent.config.value.ElectionSettings;
 import flip.agent.telemetry.Events;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;

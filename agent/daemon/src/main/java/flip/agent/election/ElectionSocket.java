@@ -1,6 +1,6 @@
 package flip.agent.election;
 
-import flip.agent.config.ElectionSettings;
+import flip.agent.config.value.ElectionSettings;
 import flip.agent.os.FileAccess;
 import flip.agent.os.SocketFile;
 import flip.agent.os.Threads;

@@ -2,7 +2,7 @@ package flip.agent.hooks;
 
 import flip.agent.api.EventCode;
 import flip.agent.config.AgreedSpecReader;
-import flip.agent.config.Settings;
+import flip.agent.config.value.Settings;
 import flip.agent.os.Threads;
 import flip.agent.script.ProgramAllowlist;
 import flip.agent.script.ScriptResolver;

@@ -2,7 +2,7 @@ package flip.agent.host;
 
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Sets;
-import flip.agent.config.WatchedAddresses;
+import flip.agent.config.value.WatchedAddresses;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;

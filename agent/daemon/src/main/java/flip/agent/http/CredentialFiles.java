@@ -1,7 +1,7 @@
 package flip.agent.http;
 
 import flip.agent.api.Tokens;
-import flip.agent.config.SharedSecrets;
+import flip.agent.config.value.SharedSecrets;
 import flip.agent.os.FileAccess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

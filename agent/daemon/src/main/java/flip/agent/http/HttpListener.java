@@ -5,7 +5,7 @@ import flip.agent.api.AdminService;
 import flip.agent.api.EventCode;
 import flip.agent.api.Problem;
 import flip.agent.api.Tokens;
-import flip.agent.config.HttpSettings;
+import flip.agent.config.value.HttpSettings;
 import flip.agent.os.ShellQuoting;
 import flip.agent.os.Threads;
 import flip.agent.telemetry.Events;

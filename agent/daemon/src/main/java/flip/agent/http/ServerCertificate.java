@@ -1,7 +1,7 @@
 package flip.agent.http;
 
 import com.google.common.primitives.Bytes;
-import flip.agent.config.HttpSettings;
+import flip.agent.config.value.HttpSettings;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;

@@ -2,7 +2,7 @@ package flip.agent.runtime;
 
 import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableSet;
-import flip.agent.config.Settings;
+import flip.agent.config.value.Settings;
 import flip.agent.driver.DriverRegistry;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Message;

@@ -1,8 +1,8 @@
 package flip.agent.runtime;
 
 import flip.agent.api.Failover;
-import flip.agent.config.Guarantees;
-import flip.agent.config.Profiles;
+import flip.agent.config.guarantees.Guarantees;
+import flip.agent.config.value.Profiles;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;

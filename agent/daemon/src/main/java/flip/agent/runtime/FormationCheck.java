@@ -1,6 +1,6 @@
 package flip.agent.runtime;
 
-import flip.agent.config.Tiebreaker;
+import flip.agent.config.value.Tiebreaker;
 import flip.membership.protocol.PersistentState;
 import java.util.ArrayList;
 import java.util.List;

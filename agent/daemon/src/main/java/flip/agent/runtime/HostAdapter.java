@@ -4,7 +4,7 @@ import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Sets;
 import flip.agent.api.Problem;
-import flip.agent.config.Settings;
+import flip.agent.config.value.Settings;
 import flip.agent.host.AddressWatch;
 import flip.agent.host.HostMonitor;
 import flip.agent.os.Threads;

@@ -2,7 +2,7 @@ package flip.agent.runtime;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedSet;
-import flip.agent.config.Settings;
+import flip.agent.config.value.Settings;
 import flip.agent.host.ProbedInterface;
 import flip.agent.host.Routers;
 import flip.agent.net.LinkSocket;

@@ -1,6 +1,6 @@
 package flip.agent.runtime;
 
-import flip.agent.config.Settings;
+import flip.agent.config.value.Settings;
 import flip.agent.disk.DiskWriter;
 import flip.agent.disk.StateFile;
 import flip.agent.net.PayloadReceiver;

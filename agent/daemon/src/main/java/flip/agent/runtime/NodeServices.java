@@ -1,6 +1,6 @@
 package flip.agent.runtime;
 
-import flip.agent.config.Settings;
+import flip.agent.config.value.Settings;
 import flip.agent.driver.DriverRegistry;
 import flip.agent.dump.StepRecorder;
 import flip.agent.election.NodeBridge;

@@ -5,7 +5,7 @@ import static java.util.stream.Collectors.joining;
 import com.google.common.base.Joiner;
 import com.google.common.collect.Maps;
 import flip.agent.api.EventCode;
-import flip.agent.config.ConfigDifferences;
+import flip.agent.config.edit.ConfigDifferences;
 import flip.agent.telemetry.Events;
 import flip.membership.Notice;
 import flip.membership.protocol.Change;

@@ -3,7 +3,7 @@ package flip.agent.runtime;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSetMultimap;
 import com.google.common.collect.Maps;
-import flip.agent.config.WatchedAddresses;
+import flip.agent.config.value.WatchedAddresses;
 import flip.agent.os.Threads;
 import flip.membership.MemberStatus;
 import flip.membership.protocol.Message;

@@ -1,8 +1,8 @@
 package flip.agent.runtime;
 
 import flip.agent.api.Problem;
-import flip.agent.config.Guarantees;
-import flip.agent.config.Settings;
+import flip.agent.config.guarantees.Guarantees;
+import flip.agent.config.value.Settings;
 import flip.agent.disk.StateFile;
 import flip.agent.disk.StateFileContent;
 import flip.agent.dump.NodeStart;

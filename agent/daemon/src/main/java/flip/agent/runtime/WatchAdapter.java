@@ -1,7 +1,7 @@
 package flip.agent.runtime;
 
-import flip.agent.config.Settings;
-import flip.agent.config.WatchedAddresses;
+import flip.agent.config.value.Settings;
+import flip.agent.config.value.WatchedAddresses;
 import flip.agent.host.AddressWatch;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;

@@ -1,7 +1,7 @@
 package flip.agent.runtime;
 
 import com.google.common.base.Suppliers;
-import flip.agent.config.Settings;
+import flip.agent.config.value.Settings;
 import flip.agent.os.Threads;
 import flip.agent.witness.GatewayWitness;
 import flip.agent.witness.WitnessStore;

@@ -1,6 +1,6 @@
 package flip.agent.script;
 
-import flip.agent.config.Guarantees;
+import flip.agent.config.guarantees.Guarantees;
 import flip.agent.os.TemporaryFolder;
 import flip.agent.process.HostProcesses;
 import flip.systems.event.RunOutcome;

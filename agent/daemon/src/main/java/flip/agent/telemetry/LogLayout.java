@@ -5,7 +5,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.LayoutBase;
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableMap;
-import flip.agent.config.LogSettings;
+import flip.agent.config.value.LogSettings;
 import flip.agent.os.TextSanitizer;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;

@@ -1,7 +1,7 @@
 package flip.agent.telemetry;
 
 import com.google.common.primitives.Bytes;
-import flip.agent.config.LogSettings;
+import flip.agent.config.value.LogSettings;
 import flip.agent.os.HostNameResolver;
 import flip.agent.os.UnixDatagramSocket;
 import java.io.Closeable;

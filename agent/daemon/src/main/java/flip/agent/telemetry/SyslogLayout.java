@@ -2,7 +2,7 @@ package flip.agent.telemetry;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.LayoutBase;
-import flip.agent.config.LogSettings;
+import flip.agent.config.value.LogSettings;
 import flip.agent.os.TextSanitizer;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;

@@ -3,7 +3,7 @@ package flip.agent.witness;
 import com.google.common.base.Ascii;
 import flip.agent.api.Problem;
 import flip.agent.api.WitnessReport;
-import flip.agent.config.Guarantees;
+import flip.agent.config.guarantees.Guarantees;
 import flip.agent.os.ShellQuoting;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Witness;

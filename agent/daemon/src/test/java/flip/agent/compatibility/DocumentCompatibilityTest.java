@@ -11,7 +11,7 @@ import flip.agent.config.AgreedSpecReader;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
-import flip.agent.config.Settings;
+import flip.agent.config.value.Settings;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Owners;
 import flip.membership.protocol.ServerId;

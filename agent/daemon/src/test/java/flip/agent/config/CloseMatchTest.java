@@ -3,6 +3,7 @@ package flip.agent.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.agent.config.json.CloseMatch;
+import flip.agent.config.read.ConfigKeys;
 import org.junit.jupiter.api.Test;
 
 class CloseMatchTest {

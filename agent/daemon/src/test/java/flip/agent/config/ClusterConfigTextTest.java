@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import flip.agent.config.read.ScriptConfigs;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;

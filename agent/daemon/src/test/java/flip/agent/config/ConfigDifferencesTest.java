@@ -2,6 +2,7 @@ package flip.agent.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flip.agent.config.edit.ConfigDifferences;
 import org.junit.jupiter.api.Test;
 
 /** The keys in which two configurations differ, in words. */

@@ -3,6 +3,7 @@ package flip.agent.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import flip.agent.config.edit.ConfigEdit;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

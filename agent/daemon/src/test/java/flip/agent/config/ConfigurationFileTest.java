@@ -3,9 +3,12 @@ package flip.agent.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import flip.agent.config.host.DefaultPaths;
 import flip.agent.config.json.JsonParser;
 import flip.agent.config.json.Problem;
 import flip.agent.config.json.SourcePosition;
+import flip.agent.config.value.ScriptsDirs;
+import flip.agent.config.value.Settings;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
+import flip.agent.config.guarantees.Guarantees;
+import flip.agent.config.value.SharedSecrets;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.ServerId;

@@ -3,6 +3,8 @@ package flip.agent.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableList;
+import flip.agent.config.edit.ConfigEdit;
+import flip.agent.config.guarantees.Guarantees;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

@@ -3,6 +3,7 @@ package flip.agent.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import flip.agent.config.host.HostRequirements;
 import flip.agent.config.json.Problem;
 import java.io.IOException;
 import java.net.InetAddress;

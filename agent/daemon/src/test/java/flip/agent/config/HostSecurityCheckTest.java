@@ -3,6 +3,7 @@ package flip.agent.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.agent.config.json.TextFile;
+import flip.agent.config.value.Settings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -8,6 +8,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
+import flip.agent.config.read.ConfigKeys;
 import flip.agent.reference.Markdown;
 import java.nio.file.Path;
 import java.util.ArrayList;

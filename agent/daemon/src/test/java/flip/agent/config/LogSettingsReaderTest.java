@@ -3,6 +3,7 @@ package flip.agent.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableSet;
+import flip.agent.config.value.LogSettings;
 import flip.systems.diagnosis.Severity;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

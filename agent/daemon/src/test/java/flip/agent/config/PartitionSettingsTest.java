@@ -2,6 +2,7 @@ package flip.agent.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flip.agent.config.guarantees.Guarantees;
 import flip.agent.config.json.Problem;
 import flip.agent.config.json.Problems;
 import flip.systems.catalog.ClusterSpec;

@@ -3,6 +3,7 @@ package flip.agent.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.agent.config.json.Problem;
+import flip.agent.config.value.SharedSecrets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;

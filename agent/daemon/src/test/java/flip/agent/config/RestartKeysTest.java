@@ -2,6 +2,8 @@ package flip.agent.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flip.agent.config.edit.RestartKeys;
+import flip.agent.config.value.Settings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

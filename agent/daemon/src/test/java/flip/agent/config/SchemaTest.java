@@ -9,6 +9,7 @@ import com.google.gson.JsonParser;
 import dev.harrel.jsonschema.Validator;
 import dev.harrel.jsonschema.ValidatorFactory;
 import dev.harrel.jsonschema.providers.GsonNode;
+import flip.agent.config.read.ConfigKeys;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;

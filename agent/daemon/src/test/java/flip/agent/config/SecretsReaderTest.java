@@ -3,6 +3,7 @@ package flip.agent.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableList;
+import flip.agent.config.value.SharedSecrets;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

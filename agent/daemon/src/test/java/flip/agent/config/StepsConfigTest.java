@@ -2,6 +2,7 @@ package flip.agent.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flip.agent.config.guarantees.Guarantees;
 import flip.agent.script.ProgramAllowlist;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.collect.ImmutableList;
+import flip.agent.config.host.HostRequirements;
 import flip.agent.config.json.Problem;
+import flip.agent.config.value.Settings;
 import flip.agent.hooks.ProgramRunner;
 import flip.agent.script.ScriptResolver;
 import flip.systems.catalog.ConfiguredDatum;

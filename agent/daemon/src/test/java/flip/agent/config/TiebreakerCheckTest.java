@@ -2,8 +2,10 @@ package flip.agent.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flip.agent.config.edit.ConfigEdit;
 import flip.agent.config.json.Problem;
 import flip.agent.config.json.Problems;
+import flip.agent.config.value.Settings;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;

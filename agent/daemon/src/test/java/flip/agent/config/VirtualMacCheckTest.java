@@ -2,6 +2,7 @@ package flip.agent.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flip.agent.config.value.WatchedAddresses;
 import flip.systems.catalog.SystemSpec;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -3,6 +3,8 @@ package flip.agent.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableList;
+import flip.agent.config.guarantees.Guarantees;
+import flip.agent.config.value.Tiebreaker;
 import flip.agent.script.ProgramAllowlist;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.ServerId;

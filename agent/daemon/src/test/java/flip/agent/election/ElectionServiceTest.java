@@ -9,7 +9,7 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import flip.agent.api.ElectionReport.LockReport;
 import flip.agent.api.EventRecord;
 import flip.agent.api.Problem;
-import flip.agent.config.ElectionSettings;
+import flip.agent.config.value.ElectionSettings;
 import flip.agent.os.FileAccess;
 import flip.agent.os.ProcFs;
 import flip.agent.telemetry.EventJournal;

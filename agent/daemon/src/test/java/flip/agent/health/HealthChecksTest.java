@@ -9,7 +9,7 @@ import com.sun.net.httpserver.HttpServer;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
-import flip.agent.config.Settings;
+import flip.agent.config.value.Settings;
 import flip.agent.hooks.HookContext;
 import flip.agent.hooks.ProgramRunner;
 import flip.agent.plugins.Plugins;

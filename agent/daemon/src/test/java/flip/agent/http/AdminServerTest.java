@@ -14,7 +14,7 @@ import flip.agent.api.Reports;
 import flip.agent.api.StatusReport;
 import flip.agent.api.StatusReport.Health;
 import flip.agent.api.Tokens;
-import flip.agent.config.Settings;
+import flip.agent.config.value.Settings;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;

@@ -6,7 +6,7 @@ import com.google.common.net.InetAddresses;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
-import flip.agent.config.WatchedAddresses;
+import flip.agent.config.value.WatchedAddresses;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
 import java.io.IOException;

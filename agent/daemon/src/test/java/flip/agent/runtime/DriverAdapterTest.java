@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
-import flip.agent.config.Settings;
+import flip.agent.config.value.Settings;
 import flip.agent.driver.FakeDriver;
 import flip.membership.protocol.Moment;
 import flip.systems.catalog.ClusterSpec;

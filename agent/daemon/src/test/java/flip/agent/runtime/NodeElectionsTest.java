@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import flip.agent.config.Settings;
+import flip.agent.config.value.Settings;
 import flip.agent.control.file.ConfigReconciler;
 import flip.agent.election.LineClient;
 import flip.agent.script.ScriptResolver;

@@ -3,7 +3,7 @@ package flip.agent.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import flip.agent.config.Settings;
+import flip.agent.config.value.Settings;
 import flip.agent.disk.StateFile;
 import flip.agent.disk.StateFileContent;
 import flip.systems.catalog.ClusterSpec;

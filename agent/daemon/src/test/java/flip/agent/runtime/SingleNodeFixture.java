@@ -2,10 +2,10 @@ package flip.agent.runtime;
 
 import flip.agent.config.AgreedSpecReader;
 import flip.agent.config.ConfigurationFile;
-import flip.agent.config.ElectionSettings;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
-import flip.agent.config.Settings;
+import flip.agent.config.value.ElectionSettings;
+import flip.agent.config.value.Settings;
 import flip.agent.control.DefaultAdminService;
 import flip.agent.control.change.HostValidator;
 import flip.agent.control.command.CommandExecutor;

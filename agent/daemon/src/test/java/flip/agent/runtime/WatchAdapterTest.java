@@ -7,7 +7,7 @@ import com.google.common.collect.ImmutableSortedMap;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
-import flip.agent.config.Settings;
+import flip.agent.config.value.Settings;
 import flip.agent.host.FakeWatch;
 import flip.membership.protocol.Moment;
 import flip.systems.catalog.ClusterSpec;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxy;
-import flip.agent.config.LogSettings;
+import flip.agent.config.value.LogSettings;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Optional;

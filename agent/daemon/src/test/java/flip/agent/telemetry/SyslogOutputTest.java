@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.util.concurrent.Futures;
-import flip.agent.config.LogSettings;
+import flip.agent.config.value.LogSettings;
 import flip.agent.os.Threads;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
-import flip.agent.config.Settings;
+import flip.agent.config.value.Settings;
 import flip.membership.witness.WitnessAnswer;
 import flip.membership.witness.WitnessRequest;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
-import flip.agent.config.Settings;
+import flip.agent.config.value.Settings;
 import flip.agent.hooks.ProgramRunner;
 import flip.systems.catalog.ClusterSpec;
 import java.io.IOException;

@@ -8,7 +8,7 @@ import flip.agent.cli.common.ExitCode;
 import flip.agent.cli.common.Table;
 import flip.agent.cli.common.Terminal;
 import flip.agent.cli.common.TextColors;
-import flip.agent.config.SharedSecrets;
+import flip.agent.config.value.SharedSecrets;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;

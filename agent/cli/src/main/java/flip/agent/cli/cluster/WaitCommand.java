@@ -12,7 +12,7 @@ import flip.agent.api.StatusReport.DatumReport;
 import flip.agent.api.WitnessReport;
 import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
-import flip.agent.config.Durations;
+import flip.agent.config.json.Durations;
 import flip.agent.config.json.Json;
 import flip.agent.config.json.SourcePosition;
 import java.time.Duration;

@@ -6,7 +6,7 @@ import flip.agent.cli.common.AdminClient;
 import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.config.ConfigurationFile;
-import flip.agent.config.DefaultPaths;
+import flip.agent.config.host.DefaultPaths;
 import flip.agent.os.FileAccess;
 import flip.agent.os.IoErrors;
 import flip.agent.os.ProcessLauncher;

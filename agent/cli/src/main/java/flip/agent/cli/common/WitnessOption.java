@@ -2,7 +2,7 @@ package flip.agent.cli.common;
 
 import com.google.common.collect.ImmutableList;
 import com.google.gson.JsonObject;
-import flip.agent.config.Guarantees;
+import flip.agent.config.guarantees.Guarantees;
 import flip.membership.protocol.Witness;
 import java.util.List;
 

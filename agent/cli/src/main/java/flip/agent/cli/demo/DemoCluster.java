@@ -5,7 +5,7 @@ import flip.agent.cli.common.AdminClient;
 import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.cli.common.TextColors;
-import flip.agent.config.SharedSecrets;
+import flip.agent.config.value.SharedSecrets;
 import flip.agent.dump.PrivateFile;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -5,7 +5,7 @@ import com.google.common.collect.ImmutableMap;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import flip.agent.cli.init.NewCluster;
-import flip.agent.config.SharedSecrets;
+import flip.agent.config.value.SharedSecrets;
 import flip.agent.net.FreePort;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,8 +1,8 @@
 package flip.agent.cli.doctor;
 
 import flip.agent.alert.AlertHook;
-import flip.agent.config.DefaultPaths;
-import flip.agent.config.Settings;
+import flip.agent.config.host.DefaultPaths;
+import flip.agent.config.value.Settings;
 import flip.agent.hooks.ProgramRunner;
 import flip.agent.script.ScriptResolver;
 import flip.systems.event.RunOutcome;

@@ -2,7 +2,7 @@ package flip.agent.cli.doctor;
 
 import static java.util.stream.Collectors.joining;
 
-import flip.agent.config.WatchedAddresses;
+import flip.agent.config.value.WatchedAddresses;
 import flip.agent.os.Interfaces;
 import flip.agent.os.ShellQuoting;
 import flip.systems.catalog.SystemSpec;

@@ -1,7 +1,7 @@
 package flip.agent.cli.doctor;
 
 import com.google.common.net.InetAddresses;
-import flip.agent.config.WatchedAddresses;
+import flip.agent.config.value.WatchedAddresses;
 import flip.agent.os.ProcessLauncher;
 import flip.systems.catalog.SystemSpec;
 import java.io.IOException;

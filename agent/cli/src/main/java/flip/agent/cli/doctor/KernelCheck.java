@@ -2,7 +2,7 @@ package flip.agent.cli.doctor;
 
 import com.google.common.primitives.Longs;
 import flip.agent.address.VirtualMac;
-import flip.agent.config.WatchedAddresses;
+import flip.agent.config.value.WatchedAddresses;
 import flip.agent.helper.driver.LingerTables;
 import flip.agent.helper.driver.PacketFilter;
 import flip.agent.kernel.ErrnoException;

@@ -1,8 +1,8 @@
 package flip.agent.cli.doctor;
 
 import com.google.common.base.Splitter;
-import flip.agent.config.Settings;
-import flip.agent.config.WatchedAddresses;
+import flip.agent.config.value.Settings;
+import flip.agent.config.value.WatchedAddresses;
 import flip.agent.os.ProcessLauncher;
 import flip.membership.protocol.Server;
 import flip.systems.catalog.SystemSpec;

@@ -5,7 +5,7 @@ import static com.google.common.collect.ImmutableSetMultimap.flatteningToImmutab
 import com.google.common.collect.ImmutableSetMultimap;
 import com.google.common.collect.Sets;
 import flip.agent.api.StatusReport;
-import flip.agent.config.WatchedAddresses.Watched;
+import flip.agent.config.value.WatchedAddresses.Watched;
 import flip.agent.os.Interfaces;
 import flip.systems.catalog.DatumName;
 import java.net.InetAddress;

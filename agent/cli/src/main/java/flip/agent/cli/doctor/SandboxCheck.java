@@ -1,6 +1,6 @@
 package flip.agent.cli.doctor;
 
-import flip.agent.config.Settings;
+import flip.agent.config.value.Settings;
 import flip.agent.os.FileAccess;
 import flip.systems.catalog.AddressTools;
 import java.nio.file.Files;

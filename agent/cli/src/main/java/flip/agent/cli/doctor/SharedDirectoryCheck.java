@@ -2,7 +2,7 @@ package flip.agent.cli.doctor;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.Streams;
-import flip.agent.config.Settings;
+import flip.agent.config.value.Settings;
 import flip.agent.os.ProcFs;
 import flip.membership.protocol.Witness;
 import java.io.IOException;

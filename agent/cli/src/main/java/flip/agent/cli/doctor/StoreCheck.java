@@ -1,7 +1,7 @@
 package flip.agent.cli.doctor;
 
 import flip.agent.api.StatusReport;
-import flip.agent.config.Settings;
+import flip.agent.config.value.Settings;
 import flip.agent.hooks.ProgramRunner;
 import flip.agent.witness.StoreTrial;
 import flip.membership.protocol.ClusterConfig;

@@ -4,7 +4,7 @@ import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.net.InetAddresses;
-import flip.agent.config.Settings;
+import flip.agent.config.value.Settings;
 import flip.agent.os.IpAddress;
 import flip.membership.protocol.Witness;
 import flip.systems.catalog.ClusterSpec;

@@ -1,9 +1,9 @@
 package flip.agent.cli.doctor;
 
 import flip.agent.api.StatusReport;
-import flip.agent.config.HostRequirements;
-import flip.agent.config.Settings;
+import flip.agent.config.host.HostRequirements;
 import flip.agent.config.json.Problem;
+import flip.agent.config.value.Settings;
 import flip.systems.diagnosis.ProblemCode;
 import java.io.IOException;
 import java.nio.file.Files;

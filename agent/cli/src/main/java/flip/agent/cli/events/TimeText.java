@@ -2,7 +2,7 @@ package flip.agent.cli.events;
 
 import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
-import flip.agent.config.Durations;
+import flip.agent.config.json.Durations;
 import flip.agent.config.json.Json;
 import flip.agent.config.json.SourcePosition;
 import java.time.Duration;

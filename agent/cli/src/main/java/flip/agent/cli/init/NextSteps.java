@@ -3,7 +3,7 @@ package flip.agent.cli.init;
 import com.google.common.collect.ImmutableList;
 import flip.agent.cli.common.WitnessOption;
 import flip.agent.config.ConfigurationFile;
-import flip.agent.config.HttpSettings;
+import flip.agent.config.value.HttpSettings;
 import flip.agent.os.ShellQuoting;
 import flip.membership.protocol.Witness;
 import java.nio.file.Path;

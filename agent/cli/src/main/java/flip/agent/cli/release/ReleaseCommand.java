@@ -7,7 +7,7 @@ import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.cli.common.ServerOptions;
 import flip.agent.config.AgreedSpecReader;
-import flip.agent.config.DefaultPaths;
+import flip.agent.config.host.DefaultPaths;
 import flip.agent.disk.AgentPaths;
 import flip.agent.disk.DataDir;
 import flip.agent.disk.DataDirException;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.net.InetAddresses;
 import flip.agent.address.VirtualMac;
-import flip.agent.config.WatchedAddresses.Watched;
+import flip.agent.config.value.WatchedAddresses.Watched;
 import flip.systems.catalog.DatumName;
 import java.net.InetAddress;
 import java.util.Optional;

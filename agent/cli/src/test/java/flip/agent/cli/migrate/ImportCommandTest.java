@@ -8,7 +8,7 @@ import flip.agent.cli.Commands;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
-import flip.agent.config.WatchedAddresses;
+import flip.agent.config.value.WatchedAddresses;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

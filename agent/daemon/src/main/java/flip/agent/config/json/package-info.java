@@ -1,4 +1,4 @@
-/** JSON with positions, and the problems found in it. */
+/** The text of a configuration: JSON with positions, and the problems found in it. */
 @NullMarked
 package flip.agent.config.json;
 

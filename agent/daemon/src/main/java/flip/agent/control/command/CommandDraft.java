@@ -2,7 +2,7 @@ package flip.agent.control.command;
 
 import flip.agent.api.BadRequestException;
 import flip.agent.api.Selection;
-import flip.agent.config.Durations;
+import flip.agent.config.json.Durations;
 import flip.agent.config.json.Json;
 import flip.agent.config.json.SourcePosition;
 import flip.agent.control.change.PlannedChange;

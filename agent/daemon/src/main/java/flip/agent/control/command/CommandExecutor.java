@@ -13,7 +13,7 @@ import flip.agent.api.ConfigReport;
 import flip.agent.api.ElectionReport;
 import flip.agent.api.Explanation;
 import flip.agent.api.KeyReport;
-import flip.agent.config.ConfigEdit;
+import flip.agent.config.edit.ConfigEdit;
 import flip.agent.control.change.ClusterValidator;
 import flip.agent.control.change.ConfigPlanner;
 import flip.agent.control.change.HostValidator;

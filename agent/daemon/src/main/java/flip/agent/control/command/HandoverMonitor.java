@@ -8,7 +8,7 @@ import flip.agent.api.CommandException;
 import flip.agent.api.ElectionReport;
 import flip.agent.api.ElectionReport.LockReport;
 import flip.agent.api.StatusReport;
-import flip.agent.config.ConfigDifferences;
+import flip.agent.config.edit.ConfigDifferences;
 import flip.agent.runtime.ClusterAccess;
 import flip.agent.runtime.ClusterAccess.Agreed;
 import flip.membership.protocol.ServerId;

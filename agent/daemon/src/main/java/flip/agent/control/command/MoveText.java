@@ -2,7 +2,7 @@ package flip.agent.control.command;
 
 import com.google.common.collect.Lists;
 import flip.agent.api.CommandResponse;
-import flip.agent.config.ConfigDifferences;
+import flip.agent.config.edit.ConfigDifferences;
 import flip.agent.os.IpAddress;
 import flip.agent.runtime.ClusterAccess.Agreed;
 import flip.membership.protocol.Fitness;

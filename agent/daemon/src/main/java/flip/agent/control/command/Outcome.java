@@ -2,7 +2,7 @@ package flip.agent.control.command;
 
 import com.google.common.base.Joiner;
 import flip.agent.api.ElectionReport;
-import flip.agent.config.HostAddress;
+import flip.agent.config.host.HostAddress;
 import flip.agent.control.change.PlannedChange;
 import flip.agent.runtime.ClusterAccess.Agreed;
 import flip.membership.protocol.ServerId;

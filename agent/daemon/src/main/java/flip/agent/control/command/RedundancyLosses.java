@@ -1,6 +1,6 @@
 package flip.agent.control.command;
 
-import flip.agent.config.Tiebreaker;
+import flip.agent.config.value.Tiebreaker;
 import flip.membership.protocol.Witness;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.SystemSpec;

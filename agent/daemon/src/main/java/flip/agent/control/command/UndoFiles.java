@@ -1,6 +1,6 @@
 package flip.agent.control.command;
 
-import flip.agent.config.ConfigEdit;
+import flip.agent.config.edit.ConfigEdit;
 import flip.agent.control.change.Undo;
 import flip.agent.disk.DataDirException;
 import flip.agent.disk.SideFile;

@@ -5,7 +5,7 @@ import flip.agent.api.AgentUnavailableException;
 import flip.agent.api.CommandException;
 import flip.agent.api.EventCode;
 import flip.agent.config.AgreedSpecReader;
-import flip.agent.config.ConfigDifferences;
+import flip.agent.config.edit.ConfigDifferences;
 import flip.agent.control.change.ConfigPlanner;
 import flip.agent.control.change.HostValidator;
 import flip.agent.control.change.OrderExpiry;

@@ -2,13 +2,13 @@ package flip.agent.control.file;
 
 import flip.agent.api.Problem;
 import flip.agent.config.AgreedSpecReader;
-import flip.agent.config.ConfigDifferences;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
-import flip.agent.config.RestartKeys;
-import flip.agent.config.Settings;
+import flip.agent.config.edit.ConfigDifferences;
+import flip.agent.config.edit.RestartKeys;
 import flip.agent.config.json.TextFile;
+import flip.agent.config.value.Settings;
 import flip.agent.control.keys.ClusterKeys;
 import flip.agent.runtime.ClusterAccess.Agreed;
 import flip.membership.protocol.ClusterConfig;

@@ -1,6 +1,6 @@
 package flip.agent.control.file;
 
-import flip.agent.config.ConfigDifferences;
+import flip.agent.config.edit.ConfigDifferences;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.ConfigVersion;
 import flip.systems.catalog.ClusterSpec;

@@ -2,11 +2,11 @@ package flip.agent.control.file;
 
 import flip.agent.config.AgreedSpecReader;
 import flip.agent.config.ConfigurationFile;
-import flip.agent.config.DefaultPaths;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
-import flip.agent.config.Settings;
+import flip.agent.config.host.DefaultPaths;
 import flip.agent.config.json.TextFile;
+import flip.agent.config.value.Settings;
 import flip.agent.disk.AgentPaths;
 import flip.agent.disk.DataDirException;
 import flip.agent.disk.StateFile;

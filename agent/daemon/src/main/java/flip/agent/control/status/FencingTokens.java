@@ -1,7 +1,7 @@
 package flip.agent.control.status;
 
 import flip.agent.api.ElectionReport;
-import flip.agent.config.WatchedAddresses;
+import flip.agent.config.value.WatchedAddresses;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.SystemSpec;
 import java.util.Collection;

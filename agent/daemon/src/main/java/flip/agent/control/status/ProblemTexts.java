@@ -9,7 +9,7 @@ import flip.agent.api.Explanation;
 import flip.agent.api.Problem;
 import flip.agent.api.Remedies;
 import flip.agent.api.Resource;
-import flip.agent.config.Guarantees;
+import flip.agent.config.guarantees.Guarantees;
 import flip.agent.control.status.StatusReportBuilder.AgentPart;
 import flip.agent.os.ShellQuoting;
 import flip.agent.witness.WitnessTexts;

@@ -8,7 +8,7 @@ import flip.agent.api.Caller;
 import flip.agent.api.CommandException;
 import flip.agent.api.CommandRequest;
 import flip.agent.api.CommandResponse;
-import flip.agent.config.Settings;
+import flip.agent.config.value.Settings;
 import flip.agent.control.file.ConfigReconciler;
 import flip.agent.runtime.SingleNodeFixture;
 import java.nio.file.Files;

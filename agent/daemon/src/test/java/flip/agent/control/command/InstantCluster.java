@@ -14,7 +14,7 @@ import flip.agent.config.AgreedSpecReader;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
-import flip.agent.config.Settings;
+import flip.agent.config.value.Settings;
 import flip.agent.control.change.HostValidator;
 import flip.agent.control.keys.ClusterKeys;
 import flip.agent.control.keys.KeyExchange;

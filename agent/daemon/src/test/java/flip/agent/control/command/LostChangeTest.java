@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonPrimitive;
 import flip.agent.config.AgreedSpecReader;
-import flip.agent.config.ConfigEdit;
+import flip.agent.config.edit.ConfigEdit;
 import flip.agent.control.file.ConfigReconciler;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;

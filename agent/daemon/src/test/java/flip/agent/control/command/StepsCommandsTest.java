@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import flip.agent.config.AgreedSpecReader;
-import flip.agent.config.Guarantees;
+import flip.agent.config.guarantees.Guarantees;
 import flip.agent.control.change.HostValidator;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;

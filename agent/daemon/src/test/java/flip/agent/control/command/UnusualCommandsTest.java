@@ -10,7 +10,7 @@ import flip.agent.api.AdminCommand.AddKey;
 import flip.agent.api.AgentUnavailableException;
 import flip.agent.api.CommandResponse;
 import flip.agent.config.AgreedSpecReader;
-import flip.agent.config.SharedSecrets;
+import flip.agent.config.value.SharedSecrets;
 import flip.agent.control.change.PlannedChange;
 import flip.agent.control.file.ConfigReconciler;
 import flip.agent.control.keys.ClusterKeys;

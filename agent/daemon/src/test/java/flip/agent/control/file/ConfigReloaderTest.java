@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import flip.agent.config.Settings;
+import flip.agent.config.value.Settings;
 import flip.agent.control.command.CommandExecutor;
 import flip.agent.disk.StateFile;
 import flip.agent.runtime.RunningNode;

@@ -2,9 +2,9 @@ package flip.agent.control.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import flip.agent.config.DefaultPaths;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
+import flip.agent.config.host.DefaultPaths;
 import flip.agent.disk.AgentPaths;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,0 +1,5 @@
+/** Describes in sentences what a configuration guarantees. */
+@NullMarked
+package flip.agent.config.guarantees;
+
+import org.jspecify.annotations.NullMarked;
