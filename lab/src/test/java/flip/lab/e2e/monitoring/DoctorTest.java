@@ -38,9 +38,11 @@ class DoctorTest {
         await().atMost(TIMEOUT).untilAsserted(this::assertReady);
 
         file.server("flip").addProperty("voter", false);
+        file.json().addProperty("quorum", 2); // Otherwise doctor fails the file, whose two voters have no tiebreaker.
         assertThat(doctor("flip1", "true", 0))
                 .anyMatch(line -> line.matches("warn +voters .*does not list these voters: flip\\..*--save.*"));
         file.server("flip").remove("voter");
+        file.json().remove("quorum");
 
         fixture.rebootWithoutAgent("flip1");
         assertThat(doctor("flip1", "true", 0)).noneMatch(line -> line.contains("and not this file"));
