@@ -5,7 +5,6 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -58,11 +57,6 @@ public record ElectionReport(
     /** Report of an agent that runs no elections. */
     public static final ElectionReport NONE =
             new ElectionReport("", "", Map.of(), "", 0, 0, 0, 0, 0, 0, Map.of(), 0, List.of(), 0, 0, List.of());
-
-    /** An older agent reports no locks of the cluster. */
-    public ElectionReport {
-        clusterLocks = Objects.requireNonNullElse(clusterLocks, List.of());
-    }
 
     /**
      * One path.

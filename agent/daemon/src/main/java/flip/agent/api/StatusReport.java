@@ -1,12 +1,10 @@
 package flip.agent.api;
 
-import com.google.common.base.Strings;
 import flip.systems.diagnosis.ProblemCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,11 +72,6 @@ public record StatusReport(
         Disk disk,
         ElectionReport elections,
         @Nullable WitnessReport witness) {
-    public StatusReport {
-        // After an upgrade, the commands are newer than the running agent.
-        elections = Objects.requireNonNullElse(elections, ElectionReport.NONE);
-    }
-
     /** Verdict on the cluster, as this server sees it. */
     public enum Health {
         /** All servers are up, and each datum is where the plan says. */
@@ -162,10 +155,6 @@ public record StatusReport(
             Map<String, CheckReport> checks,
             List<LinkReport> links,
             String version) {
-        public ServerReport {
-            version = Strings.nullToEmpty(version); // An older agent leaves it out.
-        }
-
         public boolean isUp() {
             return state.equals("up");
         }
@@ -253,11 +242,7 @@ public record StatusReport(
             Resource resource,
             String noQuorumPolicy,
             Map<String, DatumReport> data,
-            List<HealthCheckReport> healthChecks) {
-        public SystemReport {
-            healthChecks = Objects.requireNonNullElse(healthChecks, List.of()); // An older agent leaves it out.
-        }
-    }
+            List<HealthCheckReport> healthChecks) {}
 
     /**
      * Subject of one health check.
@@ -299,11 +284,6 @@ public record StatusReport(
 
         /** The address has stopped to answer the pings of other servers. */
         public static final String NO_ANSWER = "no_answer";
-
-        public DatumReport {
-            fault = Objects.requireNonNullElse(fault, "");
-            lingering = Objects.requireNonNullElse(lingering, Map.of()); // An older agent leaves it out.
-        }
 
         /** Returns whether the reporting server has acquired the datum. */
         public boolean isHeldHere() {

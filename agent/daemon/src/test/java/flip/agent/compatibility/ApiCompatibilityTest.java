@@ -91,7 +91,7 @@ class ApiCompatibilityTest {
     @Test
     void theSameStatusGivesTheSameMetrics() {
         for (Release release : Release.having("api/status.json")) {
-            StatusReport status = StatusReport.fromJson(release.text("api/status.json"));
+            StatusReport status = StatusReport.fromJson(withLingering(release.text("api/status.json")));
             MoveCounter moves = new MoveCounter();
             Stream.of(ApiJson.read(release.text("api/events.json"), EventRecord[].class))
                     .forEach(moves);
@@ -109,6 +109,13 @@ class ApiCompatibilityTest {
                             .map(it -> it.replaceFirst("(_seconds_(count|sum)\\S*) .*", "$1"))
                             .toList());
         }
+    }
+
+    /** An agent makes its metrics from its own status, which has a member that the sample of 1.0 lacks. */
+    private static String withLingering(String status) {
+        return status.contains("\"lingering\":")
+                ? status
+                : status.replace("\"fault\":", "\"lingering\": {}, \"fault\":");
     }
 
     private static Stream<Class<?>> kinds(Class<?> type) {

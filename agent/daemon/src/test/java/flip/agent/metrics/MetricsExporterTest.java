@@ -37,7 +37,7 @@ class MetricsExporterTest {
     @Test
     void ownersAreBoundedButAllDataAreCounted() {
         String data = IntStream.range(0, StatusMetrics.MAX_OWNERS + 5)
-                .mapToObj(i -> "d" + i + ": {held: [a], here: alive}")
+                .mapToObj(i -> "d" + i + ": {held: [a], here: alive, fault: '', lingering: {}}")
                 .collect(Collectors.joining(","));
         status.add("systems", JsonParser.parseString("{ip: {data: {" + data + "}}}"));
 
@@ -60,7 +60,10 @@ class MetricsExporterTest {
 
     @Test
     void dataThatStayOnAnUnfitServerAreCounted() {
-        String data = "{data: {x: {held: [a], here: alive, fault: %s}, y: {held: [], here: down}}}";
+        String data = """
+                {data: {x: {held: [a], here: alive, fault: %s, lingering: {}},
+                        y: {held: [], here: down, fault: '', lingering: {}}}}
+                """;
         status.add(
                 "systems",
                 JsonParser.parseString(

@@ -66,7 +66,6 @@ class StatusTableTest {
                 .containsPattern("flip2 .*runs flip 1\\.1");
         assertThat(shown(120, untold, "\"version\": \"1.0\"")).doesNotContain("runs flip");
         assertThat(shown(120)).doesNotContain("runs flip");
-        assertThat(shown(120, untold, "\"other\": 0")).as("of an older agent").doesNotContain("runs flip");
     }
 
     @Test
@@ -75,11 +74,6 @@ class StatusTableTest {
 
         assertThat(table.lines(Reports.of(Health.HEALTHY))).noneMatch(it -> it.contains("elections"));
         assertThat(shown()).containsOnlyOnce("elections: ");
-    }
-
-    @Test
-    void anOlderAgentMayReportNoElections() {
-        assertThat(shown("\"elections\"", "\"other\"")).contains("elections: no coordinator");
     }
 
     @Test

@@ -111,7 +111,7 @@ class FollowerCommandsTest {
         cluster.conditions = Maps.toMap(file.configuration().roster().ids(), it -> report(true));
         assertThat(reason()).isEqualTo("it follows /db, which has no leader");
 
-        cluster.elections = ApiJson.read("{unknown_permits_ms: 99500}", ElectionReport.class);
+        cluster.elections = ApiJson.read("{unknown_permits_ms: 99500, cluster_locks: []}", ElectionReport.class);
         assertThat(reason()).startsWith("it follows /db, which gets no new leader for 100 s");
 
         cluster.setLocks(new LockReport("/db", "b", "", "7", 10_000, "", 0, false, 7200));

@@ -74,7 +74,8 @@ final class InstantCluster implements ClusterAccess {
 
     volatile boolean hasPrograms;
     volatile Optional<String> witnessFailure = Optional.empty();
-    volatile ElectionReport elections = ApiJson.read("{coordinator: a, wait_reason: ''}", ElectionReport.class);
+    volatile ElectionReport elections =
+            ApiJson.read("{coordinator: a, wait_reason: '', cluster_locks: []}", ElectionReport.class);
 
     /** Servers that do not answer the check of a configuration. */
     volatile Set<ServerId> silent = Set.of();
