@@ -37,6 +37,7 @@ public final class ClusterRules {
         if (spec.isPresent()) {
             addressCheck.checkGuard(spec.get());
             cluster.systems().forEach(system -> HealthTargets.check(system, problems));
+            cluster.systems().forEach(system -> RoleChecks.check(system, problems));
         }
     }
 
