@@ -92,6 +92,13 @@ class PartitionSettingsTest {
     }
 
     @Test
+    void validateNamesNoWaitIfNothingCanFailOver() {
+        assertThat(Guarantees.of(read("'quorum': 3,", "OWN")).sentences())
+                .anyMatch(it -> it.contains("There is no failover"))
+                .noneMatch(it -> it.contains("they wait"));
+    }
+
+    @Test
     void validateNamesTheDefaultWaitAndTheSetting() {
         assertThat(Guarantees.of(read("", "OWN")).sentences())
                 .anySatisfy(it -> assertThat(it)

@@ -47,7 +47,6 @@ public record Guarantees(ImmutableList<String> sentences) {
         List<String> sentences = new ArrayList<>();
         sentences.add(agreement(configuration));
         sentences.addAll(failover(clusterSpec));
-        sentences.addAll(ownGuards(clusterSpec));
         sentences.addAll(witness(configuration));
         sentences.add("A planned stop of an agent waits for no timeout, so the move takes only the time to release"
                 + " and then to acquire.");
@@ -110,14 +109,26 @@ public record Guarantees(ImmutableList<String> sentences) {
         ClusterConfig configuration = clusterSpec.configuration();
         Set<ServerId> voters = configuration.roster().voters();
         if (hasWitness(configuration) || voters.size() > configuration.quorum()) {
-            return List.of(failover("a server", configuration.timing()));
+            return failover("a server", clusterSpec);
         }
         String none = "There is no failover when a voter fails, because the remaining votes are not a quorum. "
                 + (voters.size() > 2
                         ? "Lower \"quorum\" to allow one."
                         : "A failover needs a tiebreaker, so add a witness or an arbiter.");
         boolean onlyVoters = clusterSpec.systems().values().stream().allMatch(it -> voters.containsAll(it.servers()));
-        return onlyVoters ? List.of(none) : List.of(none, failover("a non-voting server", configuration.timing()));
+        return onlyVoters
+                ? List.of(none)
+                : ImmutableList.<String>builder()
+                        .add(none)
+                        .addAll(failover("a non-voting server", clusterSpec))
+                        .build();
+    }
+
+    private static List<String> failover(String lost, ClusterSpec clusterSpec) {
+        return ImmutableList.<String>builder()
+                .add(failover(lost, clusterSpec.configuration().timing()))
+                .addAll(ownGuards(clusterSpec))
+                .build();
     }
 
     private static String failover(String lost, Timing timing) {
