@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.ImmutableList;
 import flip.membership.Notice;
 import flip.membership.protocol.Fitness;
+import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.FailbackPolicy;
 import flip.systems.catalog.HealthCheck;
@@ -15,6 +16,7 @@ import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
 import flip.systems.event.Event;
 import flip.systems.placement.DocumentDraft;
+import flip.systems.placement.Obstacles;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -93,6 +95,26 @@ class RoleAndPenaltyTest {
         pass("b", ROLE);
         assertOn("b");
         assertThat(all.mostHolders).containsEntry("x", 1);
+    }
+
+    @Test
+    void aPrimaryWhoseServiceHasStoppedIsNotCalledAReplica() {
+        HealthCheck ready = check("ready", Fitness.UNFIT);
+        start(ROLE, ready);
+        pass("a", ready);
+        pass("a", ROLE);
+        pass("b", ready);
+        fail("b", ROLE);
+
+        fail("a", ready);
+        fail("a", ROLE);
+
+        SystemSpec spec = spec(ROLE, ready);
+        View view = all.testNode("c").status().view();
+        assertThat(Obstacles.of(spec, view, Given.id("a"), spec.groups().get(0)))
+                .contains("failing its health check");
+        assertThat(Obstacles.of(spec, view, Given.id("b"), spec.groups().get(0)))
+                .contains("a replica");
     }
 
     @Test

@@ -114,13 +114,14 @@ public final class Obstacles {
         if (Leadership.rulesOut(spec, view, server)) {
             return spec.supervision().ownership().follow().map(path -> "not the leader of " + path);
         }
+        HealthCondition health = Candidates.health(spec, view, server);
         if (Primaries.rulesOut(spec, view, server)) {
-            return Optional.of("a replica");
+            // A primary whose service has stopped fails the role check too.
+            return Optional.of(health.failsCheck() ? "failing its health check" : "a replica");
         }
         if (Primaries.stale(spec, view).contains(server)) {
             return Optional.of("stale (it may lack the latest writes)");
         }
-        HealthCondition health = Candidates.health(spec, view, server);
         if (health.failsCheck()) {
             return Optional.of("failing its health check");
         }

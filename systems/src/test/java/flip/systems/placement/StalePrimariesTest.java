@@ -50,6 +50,7 @@ class StalePrimariesTest {
             P.. ... P..         | a | ''  | the owner restarts
             .P. ... PP.         | b | a   | the owner returns together with a preferred server
             PR. ... .P.         | b | a   | a replica was promoted while all were down
+            P.. ... .P. ... P.. | a | ''  | a cold standby fails over and back
             PRR PR. PRP .RP     | ''| c   | a replica returns as a primary beside the owner
             """)
     void theAddressGoesOnlyToAPrimaryThatIsNotStale(String views, String owner, String stale, String story) {

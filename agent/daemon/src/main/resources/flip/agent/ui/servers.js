@@ -190,10 +190,11 @@ function Checks({ server }) {
   const checks = Object.entries(server.checks);
   if (server.state !== "up" || server.suspected) return muted("unknown");
   if (checks.length === 0) return muted("none");
-  return checks.map(([system, { fitness, reason, role }]) => {
+  return checks.map(([system, { fitness, reason, role, out_of_service: isDown }]) => {
     const health = HEALTH[fitness] ?? fitness;
-    const roleName = role === "standby" ? "replica" : role;
-    const state = role === fitness ? roleName : role ? `${roleName}, ${health}` : health;
+    // A primary whose service has stopped fails the role check too.
+    const roleName = role !== "standby" ? role : isDown ? "" : "replica";
+    const state = role === fitness ? roleName : roleName ? `${roleName}, ${health}` : health;
     const text = `${system}: ${state}${reason ? `, ${reason}` : ""}`;
     return html`
       <${State} tone=${["fit", "standby"].includes(fitness) ? "good" : "warn"}>

@@ -296,10 +296,11 @@ public final class StatusTable {
         return server.state() + (isReleasing(server, report, id.equals(report.server())) ? ", may still release" : "");
     }
 
-    /** Names the systems in which a server is a primary or a replica. */
+    /** Names the systems in which a server is a primary or a replica. A service that is down is no replica. */
     private static Stream<String> roles(ServerReport server) {
         return server.checks().entrySet().stream()
                 .filter(it -> !it.getValue().role().isEmpty())
+                .filter(it -> it.getValue().isPrimary() || !it.getValue().outOfService())
                 .map(it -> (it.getValue().isPrimary() ? "primary" : "replica") + " of " + it.getKey());
     }
 
