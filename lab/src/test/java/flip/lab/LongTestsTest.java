@@ -35,8 +35,7 @@ class LongTestsTest {
         List<String> parts = new ArrayList<>(List.of("all"));
         parts.addAll(matches("\\$1 (\\w+) (?:anyone|root) ", "bin/test"));
 
-        assertThat(matches("[\\[ ]\"(\\w+)\"", ".github/workflows/ci.yml"))
-                .containsExactlyElementsOf(parts);
+        assertThat(matches("[\\[ ]\"(\\w+)\"", ".github/workflows/ci.yml")).containsExactlyElementsOf(parts);
     }
 
     private static List<String> matches(String pattern, String file) throws IOException {
