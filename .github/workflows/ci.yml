@@ -37,6 +37,9 @@ jobs:
           java-version: |
             25
             17
+      # bin/test gets the oldest and the newest Ansible from conda-forge.
+      - uses: mamba-org/setup-micromamba@v2
+        if: matrix.part == 'ansible'
       # The end-to-end tests need root, and root's flip refuses scripts that another user can change.
       - name: Copy the sources for root
         run: sudo cp -R . /srv/flip

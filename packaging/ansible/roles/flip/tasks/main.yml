@@ -20,7 +20,7 @@
         loop_var: flip_server
       when:
         - flip_is_member and flip_may_continue
-        - flip_upgrade_due or flip_restart_keys or flip_restart | bool
+        - flip_upgrade_due or flip_restart_keys | length > 0 or flip_restart | bool
 
 # A failure here is shown, but must not hide the first one.
 - name: Restore the former files
@@ -28,7 +28,7 @@
     file: restore.yml
     apply:
       ignore_errors: true
-  when: (flip_backups or flip_may_have_applied) and not flip_may_continue
+  when: (flip_backups | length > 0 or flip_may_have_applied) and not flip_may_continue
 
 - name: Remove the copies of the former files
   ansible.builtin.file:

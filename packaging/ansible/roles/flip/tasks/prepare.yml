@@ -2,7 +2,7 @@
 - name: Check the variables and the play
   ansible.builtin.fail:
     msg: "{{ flip_mistake }}"
-  when: flip_mistake | length > 0
+  when: flip_mistake is truthy
   vars:
     flip_mistake: >-
       {% if flip_key is undefined -%}

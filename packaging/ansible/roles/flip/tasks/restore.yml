@@ -9,7 +9,7 @@
 - name: Restart the failed server with them
   ansible.builtin.shell: systemctl restart flip && flip wait --ready --timeout {{ flip_ready_timeout }}
   changed_when: true
-  when: flip_error and flip_restarted is defined
+  when: flip_error is truthy and flip_restarted is defined
 
 # A colleague's later change must stay.
 - name: Ask whether the change of this run is still active

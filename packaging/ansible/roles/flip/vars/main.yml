@@ -5,7 +5,9 @@
 flip_uses_apt: "{{ ansible_facts.pkg_mgr == 'apt' }}"
 flip_package_copy: /var/cache/flip/flip.{{ 'deb' if flip_uses_apt else 'rpm' }}
 flip_package_name: flip{{ (('=' if flip_uses_apt else '-') ~ flip_version) if flip_version else '' }}
-flip_text: "{{ lookup('ansible.builtin.template', flip_config, convert_data=false) | string }}"
+# Before 2.19, Ansible turns a text that looks like JSON into data. Later versions do not, and warn of the option.
+flip_template_options: "{{ {'convert_data': false} if ansible_version.full is version('2.19', '<') else {} }}"
+flip_text: "{{ lookup('ansible.builtin.template', flip_config, **flip_template_options) | string }}"
 flip_apply: flip apply --json --yes {{ '--force' if flip_force | bool else '' }}
 flip_order_file: /etc/systemd/system/flip.service.d/after-service.conf
 # Staging and production may have the same host names, but their servers have different addresses.
