@@ -70,7 +70,7 @@
           when: flip_drain.rc is defined
 
         - name: Ask the other servers to undrain {{ flip_server }}, whose agent has failed
-          ansible.builtin.command: flip undrain {{ flip_report.server }}
+          ansible.builtin.command: flip undrain {{ flip_report.server | quote }}
           delegate_to: "{{ item }}"
           loop: "{{ flip_leased | difference([inventory_hostname]) }}"
           register: flip_undrains

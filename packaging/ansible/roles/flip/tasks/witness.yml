@@ -57,13 +57,26 @@
         cmd: ssh-keygen -q -t ed25519 -N '' -C '' -f /etc/flip/witness_key
         creates: /etc/flip/witness_key
 
-    - name: Read the public key and the witness script
-      ansible.builtin.command: "{{ item }}"
-      loop:
-        - ssh-keygen -y -f /etc/flip/witness_key
-        - cat /usr/share/flip/scripts/lib/witness_claim.sh
-      register: flip_witness_input
+    - name: Read the public key
+      ansible.builtin.command: ssh-keygen -y -f /etc/flip/witness_key
+      register: flip_witness_key
       changed_when: false
+
+    # Somebody who has broken into this server chooses its answers. A second line would be a login without the forced command.
+    - name: Refuse anything but one public key
+      ansible.builtin.fail:
+        msg: >-
+          {{ inventory_hostname }} has not answered with one public key for /etc/flip/witness_key, so it gets no account on
+          {{ flip_witness_host }}. Find out why, then delete that file, and the role makes a new key.
+      when: flip_witness_key.stdout is not match(flip_public_key_pattern)
+
+    # Any answer can also contain facts, and by default Ansible ranks those above the variables of the inventory.
+    - name: Refuse facts that could choose the host or the account
+      ansible.builtin.fail:
+        msg: >-
+          {{ inventory_hostname }} has facts with the names of the role's variables: {{ flip_suspect_facts | join(', ') }}.
+          Find out where they come from, and remove them.
+      when: flip_suspect_facts | length > 0
 
     - name: Prepare the account
       delegate_to: "{{ flip_witness_host }}"
@@ -76,35 +89,30 @@
             password: "*"
             update_password: on_create
             shell: /bin/sh
-          register: flip_witness_account
 
-        - name: Create its directories
-          ansible.builtin.file:
-            path: "{{ flip_witness_account.home }}/{{ item }}"
-            state: directory
-            owner: "{{ flip_witness_user }}"
-            mode: "0700"
-          loop: [.ssh, flip-witness]
-
-        - name: Install the witness script
-          ansible.builtin.copy:
-            content: "{{ flip_witness_input.results[1].stdout }}\n"
-            dest: "{{ flip_witness_account.home }}/flip-witness/witness_claim.sh"
-            owner: "{{ flip_witness_user }}"
-            mode: "0600"
-          diff: false
-
+        # The account could put a link anywhere in its home, so root must not write there. Unlike become_user, su needs no sudo.
         # The label finds the line of a server that was rebuilt. Several clusters may share the account.
-        - name: Let the key of this server run that script, and nothing else
-          ansible.builtin.lineinfile:
-            path: "{{ flip_witness_account.home }}/.ssh/authorized_keys"
-            search_string: "{{ flip_witness_label }}"
-            line: >-
-              restrict,command="cd flip-witness && sh witness_claim.sh" {{ flip_witness_input.results[0].stdout | trim }}
+        - name: Install the witness script, and let the key of this server run nothing else
+          ansible.builtin.shell:
+            cmd: su -s /bin/sh -c {{ flip_commands | quote }} {{ flip_witness_user | quote }}
+            stdin: "{{ lookup('ansible.builtin.file', role_path ~ '/files/witness_claim.sh') }}"
+          changed_when: true
+          vars:
+            flip_line: >-
+              restrict,command="cd flip-witness && sh witness_claim.sh" {{ flip_witness_key.stdout.split()[:2] | join(' ') }}
               {{ flip_witness_label }}
-            create: true
-            owner: "{{ flip_witness_user }}"
-            mode: "0600"
+            flip_commands: |
+              set -e
+              umask 077
+              cd
+              mkdir -p .ssh flip-witness
+              cat >flip-witness/.script
+              mv flip-witness/.script flip-witness/witness_claim.sh
+              cd .ssh
+              touch authorized_keys
+              grep -vF -e {{ flip_witness_label | quote }} authorized_keys >.keys || [ $? = 1 ]
+              printf '%s\n' {{ flip_line | quote }} >>.keys
+              mv .keys authorized_keys
 
         - name: Read the host keys of the witness
           ansible.builtin.shell: cut -d ' ' -f 1,2 /etc/ssh/ssh_host_*_key.pub

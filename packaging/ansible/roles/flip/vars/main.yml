@@ -13,6 +13,8 @@ flip_order_file: /etc/systemd/system/flip.service.d/after-service.conf
 # Staging and production may have the same host names, but their servers have different addresses.
 flip_witness_label: >-
   (flip on {{ inventory_hostname }} of {{ (flip_text | string | from_json).servers.values() | map(attribute='ip') | flatten | sort | join(' ') }})
+flip_public_key_pattern: '(ssh-ed25519|ssh-rsa|ecdsa-sha2-nistp[0-9]+) AAAA[A-Za-z0-9+/]+=*( .*)?\Z'
+flip_suspect_facts: "{{ ansible_facts | select('match', 'flip_(witness|config)') | list }}"
 flip_witness_known_hosts: |
   {% for key in flip_witness_host_keys.stdout_lines %}
   * {{ key }}
