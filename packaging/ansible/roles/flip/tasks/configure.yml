@@ -6,6 +6,7 @@
       ansible.builtin.command: flip config
       register: flip_former
       changed_when: false
+      no_log: true
       when: flip_is_deployer and flip_has_lease
 
     - name: Write the key

@@ -77,13 +77,23 @@
   ansible.builtin.set_fact:
     flip_upgrade_due: "{{ flip_package is changed or flip_package is skipped }}"
 
+# The file may contain passwords, and Ansible would write a command's input into the server's journal. Because no_log
+# also hides the reason for a failure, a second task reports that.
 - name: Check the syntax of the file
   ansible.builtin.command:
     cmd: flip validate --offline /dev/stdin
     stdin: "{{ flip_text | string }}"
+  register: flip_syntax
   check_mode: false
   changed_when: false
+  failed_when: false
+  no_log: true
   when: flip_was_installed or not ansible_check_mode
+
+- name: Refuse a file with errors
+  ansible.builtin.fail:
+    msg: "{{ flip_syntax.stderr or flip_syntax.msg }}"
+  when: flip_syntax.rc | default(0) != 0
 
 - name: Ask the cluster whether it has the key
   ansible.builtin.command:
@@ -148,7 +158,14 @@
   register: flip_preview
   check_mode: false
   changed_when: ansible_check_mode and flip_preview.rc == 0 and (flip_preview.stdout | from_json).outcome != 'unchanged'
+  failed_when: false
+  no_log: true
   # The cluster would miss a script, or a file of the witness, that --check has not copied.
   when:
     - flip_is_deployer and flip_has_lease
     - not (ansible_check_mode and [flip_script_files, flip_further_files, flip_witness_conf] | select('changed') | list)
+
+- name: Refuse a file that the cluster would not take
+  ansible.builtin.fail:
+    msg: "{{ flip_preview.stderr or flip_preview.stdout }}"
+  when: flip_preview.rc | default(0) != 0

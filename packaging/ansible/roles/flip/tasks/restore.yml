@@ -19,6 +19,7 @@
   register: flip_drift
   changed_when: false
   failed_when: false
+  no_log: true
   when: flip_may_have_applied
 
 # The file may have added an address, so its undo needs --force.
@@ -26,8 +27,16 @@
   ansible.builtin.command:
     cmd: flip apply --force /dev/stdin
     stdin: "{{ flip_former.stdout | string }}"
+  register: flip_reverted
   changed_when: true
+  failed_when: false
+  no_log: true
   when: flip_drift.rc | default(1) == 0 and flip_former.rc | default(1) == 0
+
+- name: Report that the previous configuration was refused
+  ansible.builtin.fail:
+    msg: "{{ flip_reverted.stderr or flip_reverted.stdout }}"
+  when: flip_reverted.rc | default(0) != 0
 
 # Exit code 2: the previous file differs from the active configuration, as it did before.
 - name: Have the agent read the former files
