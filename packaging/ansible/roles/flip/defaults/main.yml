@@ -22,7 +22,7 @@ flip_witness_address: "{{ hostvars[flip_witness_host].ansible_host | default(fli
 flip_witness_port: 22
 flip_witness_user: flip-witness
 
-# The units of your service. flip starts after them, and at a shutdown hands its addresses over before they stop.
+# The unit of your service, or a list of units. flip starts after them, and at a shutdown hands its addresses over before they stop.
 # Without a value, the order stays as it is.
 flip_after:
 

@@ -13,14 +13,20 @@
 - name: Upgrade or restart one server at a time
   throttle: 1
   block:
-    - name: Line up the servers that need a restart
+    - name: Line up the servers that need a restart and hold nothing
       ansible.builtin.include_tasks: restart.yml
       loop: "{{ [inventory_hostname] }}"
       loop_control:
         loop_var: flip_server
-      when:
-        - flip_is_member and flip_may_continue
-        - flip_upgrade_due or flip_restart_keys | length > 0 or flip_restart | bool
+      when: flip_needs_restart and not flip_is_owner
+
+    # The owners come last, so that their addresses move to a server that has had its turn.
+    - name: Line up the owners that need a restart
+      ansible.builtin.include_tasks: restart.yml
+      loop: "{{ [inventory_hostname] }}"
+      loop_control:
+        loop_var: flip_server
+      when: flip_needs_restart and flip_is_owner
 
 # A failure here is shown, but must not hide the first one.
 - name: Restore the former files

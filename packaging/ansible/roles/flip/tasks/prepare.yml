@@ -38,6 +38,9 @@
     flip_has_lease: "{{ flip_state.lease.held | default(false) }}"
     flip_is_in_contact: >-
       {{ 'servers' in flip_state and not flip_state.servers.values() | selectattr('voter') | rejectattr('reached') | list }}
+    flip_is_owner: >-
+      {{ (flip_state.systems | default({})).values() | rejectattr('type', 'equalto', 'replicate') | map(attribute='data')
+         | map('dict2items') | flatten | selectattr('value.here', 'equalto', 'alive') | list | length > 0 }}
     flip_error: ""
   vars:
     flip_state: "{{ flip_probe.stdout | from_json }}"
@@ -120,7 +123,7 @@
     group: root
     mode: "0755"
     directory_mode: "0755"
-  loop: "{{ flip_scripts }}"
+  loop: "{{ [flip_scripts] | flatten }}"
   register: flip_script_files
 
 - name: Write the further files

@@ -4,18 +4,18 @@
     path: "{{ flip_order_file | dirname }}"
     state: directory
     mode: "0755"
-  when: flip_after | default([], true) | length > 0
+  when: flip_after_units | length > 0
 
 - name: Start flip after the service
   ansible.builtin.copy:
     content: |
       # At a shutdown, flip hands its addresses over while these units still run.
       [Unit]
-      After={{ flip_after | join(' ') }}
+      After={{ flip_after_units | join(' ') }}
     dest: "{{ flip_order_file }}"
     mode: "0644"
   register: flip_order_written
-  when: flip_after | default([], true) | length > 0
+  when: flip_after_units | length > 0
 
 - name: Remove a former start order
   ansible.builtin.file:

@@ -9,6 +9,7 @@ flip_package_name: flip{{ (('=' if flip_uses_apt else '-') ~ flip_version) if fl
 flip_template_options: "{{ {'convert_data': false} if ansible_version.full is version('2.19', '<') else {} }}"
 flip_text: "{{ lookup('ansible.builtin.template', flip_config, **flip_template_options) | string }}"
 flip_apply: flip apply --json --yes {{ '--force' if flip_force | bool else '' }}
+flip_after_units: "{{ [flip_after] | flatten | select | list }}" # One name needs no brackets.
 flip_order_file: /etc/systemd/system/flip.service.d/after-service.conf
 # Staging and production may have the same host names, but their servers have different addresses.
 flip_witness_label: >-
@@ -31,7 +32,9 @@ flip_witness_settings: |
 flip_report: "{{ flip_status.stdout | from_json }}"
 flip_may_have_applied: >-
   {{ flip_applied.rc | default(1) != 1 and flip_applied.stdout is not search('"outcome": *"unchanged"') }}
-flip_restart_keys: "{{ (flip_reload.stdout | default('{}') | from_json).restart_needed | default([]) }}"
+flip_restart_keys: "{{ (flip_reload.stdout | default('{}', true) | from_json).restart_needed | default([]) }}"
+flip_needs_restart: >-
+  {{ flip_is_member and flip_may_continue and (flip_upgrade_due or flip_restart_keys | length > 0 or flip_restart | bool) }}
 
 # With linger, a server is drained before its restart, unless nobody could take over or an operator has drained it already.
 flip_lingering_systems: >-

@@ -30,8 +30,8 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * Tests how the role copes with mistakes, on a cluster with an arbiter. {@link YearTest} has the example's pair. It
- * runs Debian's ansible-core, against hosts under systemd. An installation takes a minute, so each test takes one
- * cluster through several plays.
+ * runs the real Ansible against hosts under systemd. An installation takes a minute, so each test takes one cluster
+ * through several plays.
  */
 @NeedsNamespaces
 @Tag("long")
@@ -134,6 +134,7 @@ class AnsibleTest {
         assertRefused("\"eth0\"", "\"eth9\"", "uses the interface eth9");
         // The server that applies the file has nothing against it.
         server("web1").run("ip link add eth8 up type veth peer name eth7; ip link set eth7 up");
+        assertRefused("\"eth0\"", "\"eth8\"", "interface eth8");
         assertRefused(
                 "\"driver\"", "\"health\": [{\"interface\": \"eth8\"}], \"driver\"", "this host has no interface eth8");
         assertThat(project.failingPlay("-e", "flip_key=" + ClusterKeys.newKey()))
@@ -231,7 +232,8 @@ class AnsibleTest {
         List<String> agents = agents();
         server("web2").run("flip drain web2");
 
-        assertThat(project.failingPlay()).contains("cannot spare web1", "web2 is drained");
+        assertThat(project.failingPlay()).contains("web2 is drained").doesNotContain("spare web1");
+        assertThat(project.failingPlay("--limit", "web1")).contains("cannot spare web1", "web2 is drained");
 
         assertThat(agents()).isEqualTo(agents);
         assertThat(onAll("flip --version")).noneMatch(it -> it.contains(Packages.NEXT_VERSION));
@@ -307,7 +309,7 @@ class AnsibleTest {
     }
 
     private void aFailedRestartStopsTheRoll() throws IOException {
-        List<String> others = agents().subList(1, 3);
+        List<String> agents = agents();
 
         String good = project.read(FILE);
         long start = System.nanoTime();
@@ -320,18 +322,20 @@ class AnsibleTest {
         assertThat(lab.timeline().since(start)).anyMatch(it -> it.address().equals(ADDED_ADDRESS));
         assertThat(lab.timeline().holders(ADDED_ADDRESS)).isEmpty();
 
-        assertThat(agents()).endsWith(others.get(0), others.get(1));
+        assertThat(agents()).startsWith(agents.get(0)).endsWith(agents.get(2));
+        assertThat(onAll("journalctl --output=cat")).noneMatch(it -> it.contains("\"ip_driver\""));
     }
 
+    /** The owner, web1, comes last. */
     private static void assertOneAtATime(String output) {
         assertThat(output)
                 .containsSubsequence(
-                        "spare web1",
-                        "web1 can take data again",
                         "spare web2",
                         "web2 can take data again",
                         "spare arbiter",
-                        "arbiter can take data again");
+                        "arbiter can take data again",
+                        "spare web1",
+                        "web1 can take data again");
     }
 
     private void boot(String name) throws IOException {
