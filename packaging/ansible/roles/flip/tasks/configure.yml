@@ -44,6 +44,21 @@
       ansible.builtin.command: flip validate
       changed_when: false
       when: flip_config_file is changed and not ansible_check_mode
+
+    # An agent without its interface would start, and never become ready. The other findings must wait until all agents run.
+    - name: Look for the interfaces of the addresses
+      ansible.builtin.command: flip doctor --json
+      register: flip_doctor
+      changed_when: false
+      failed_when: flip_doctor.rc not in [0, 1]
+      when: not flip_is_member and not ansible_check_mode
+
+    - name: Refuse an interface that this server lacks
+      ansible.builtin.fail:
+        msg: "{{ flip_faults | select('match', 'interface ') | join(' ') }}"
+      when:
+        - flip_doctor is not skipped
+        - flip_faults | select('match', 'interface ') | list | length > 0
   rescue:
     - name: Note the failure
       ansible.builtin.import_tasks: failure.yml

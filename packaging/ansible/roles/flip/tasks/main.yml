@@ -46,3 +46,7 @@
   ansible.builtin.fail:
     msg: "{{ flip_error | trim or 'Stopped because of ' ~ (flip_lost + flip_failed) | join(', ') }}"
   when: not flip_may_continue
+
+- name: Verify
+  ansible.builtin.import_tasks: verify.yml
+  when: not ansible_check_mode

@@ -36,6 +36,13 @@ flip_restart_keys: "{{ (flip_reload.stdout | default('{}', true) | from_json).re
 flip_needs_restart: >-
   {{ flip_is_member and flip_may_continue and (flip_upgrade_due or flip_restart_keys | length > 0 or flip_restart | bool) }}
 
+# The failed checks of `flip doctor`, as sentences.
+flip_failed_checks: "{{ (flip_doctor.stdout | from_json).findings | selectattr('level', 'equalto', 'fail') | list }}"
+flip_faults: >-
+  {{ flip_failed_checks | map(attribute='check')
+     | zip(flip_failed_checks | map(attribute='found'), flip_failed_checks | map(attribute='remedy'))
+     | map('select') | map('join', ': ') | list }}
+
 # With linger, a server is drained before its restart, unless nobody could take over or an operator has drained it already.
 flip_lingering_systems: >-
   {{ (flip_text | string | from_json).cluster.system | default({}) | dict2items | selectattr('value.linger', 'defined') | map(attribute='key') }}
@@ -52,6 +59,13 @@ flip_is_deployer: "{{ inventory_hostname == (flip_leased + ansible_play_batch) |
 # A new cluster forms only when all its servers run. With `serial` or --limit, some may not have been started yet.
 flip_servers_so_far: "{{ ansible_play_hosts.index(ansible_play_batch[-1]) + 1 }}"
 flip_expects_quorum: "{{ flip_leased | length > 0 or flip_servers_so_far | int >= (flip_text | string | from_json).servers | length }}"
+
+flip_is_on_purpose: "{{ flip_report.orders | selectattr('kind', 'in', ['drain', 'ban', 'reboot', 'pause']) | list | length > 0 }}"
+# A healthy cluster that tolerates no failure is configured that way, as with "quorum": 2 or a database's primary.
+flip_can_fail_over: >-
+  {{ flip_report.failures_tolerated > 0
+     or (flip_report.health == 'healthy' and flip_report.witness.state | default('ready') == 'ready') }}
+flip_alert: "{{ (flip_text | string | from_json).alert | default('') }}"
 
 # The servers that have dropped out of the play, and those whose failure calls for the former files.
 flip_lost: "{{ ansible_play_hosts_all | difference(ansible_play_hosts) }}"

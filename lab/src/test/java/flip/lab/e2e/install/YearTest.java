@@ -75,11 +75,7 @@ class YearTest {
     private final Map<String, SystemdHost> hosts = new TreeMap<>();
     private final AnsibleProject project = new AnsibleProject();
     private final HttpClientLog pages = new HttpClientLog(client, ADDRESS);
-    private final Daemon mailServer = Daemon.start(
-            client,
-            List.of("/usr/bin/python3", "-u", "-m", "aiosmtpd", "--nosetuid", "--listen", client.ip() + ":25"),
-            Map.of(),
-            folder.resolve("mail.log"));
+    private final Daemon mailServer = AnsibleProject.startMailServer(client, folder);
     private Daemon application = startApplication();
     private int mailsRead;
 
@@ -147,7 +143,7 @@ class YearTest {
                 VARIABLES,
                 Packages.deb().toString(),
                 Packages.deb(Packages.NEXT_VERSION).toString());
-        assertThat(event("an upgrade", PLANNED, project::play)).containsExactly("web1", "web2", "web1");
+        assertThat(event("an upgrade", PLANNED, project::play)).containsExactly("web1", "web2");
         assertThat(event("reboots in turn", PLANNED, this::rebootInTurn)).hasSizeBetween(2, 3);
         // HAProxy holds a request for 3 s while it still takes the application to be up.
         assertThat(event("a restart of the application", UNPLANNED, this::restartTheApplication))
@@ -282,7 +278,8 @@ class YearTest {
         assertThat(event("a rebuilt witness", PLANNED, () -> {
                     destroy("nas");
                     awaitMail("cannot use the witness");
-                    assertThat(project.play()).contains("so the witness stays as it is");
+                    assertThat(project.failingPlay())
+                            .contains("so the witness stays as it is", "The changes of this play are in place");
                     boot("nas");
                     host("web1").run("systemctl stop flip");
                     assertThat(project.failingPlay()).contains("-e flip_peer_is_off=true");
@@ -306,7 +303,7 @@ class YearTest {
         project.setHosts(hosts);
         host.run("hostname " + name);
         if (name.equals("nas")) {
-            host.run("rm /etc/ssh/ssh_host_*; ssh-keygen -A; mkdir /run/sshd; /usr/sbin/sshd");
+            AnsibleProject.startSshd(host);
         } else {
             // The host has HAProxy's program from this machine, but not its unit and its directory.
             Command.run(
