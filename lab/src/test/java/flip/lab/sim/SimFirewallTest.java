@@ -100,6 +100,23 @@ class SimFirewallTest {
     }
 
     @Test
+    void twoWinnersThatBothStepBackDoNotWaitForEachOther() {
+        a.crash();
+        pair.until(() -> owners().equals(List.of("b")));
+        pair.part("a", "b", true);
+        gateway.arpPasses(false);
+        gateway.answersPings(false);
+        a.start();
+        pair.run(20_000);
+        assertThat(owners()).containsExactlyInAnyOrder("a", "b");
+
+        gateway.arpPasses(true);
+        pair.run(20_000);
+
+        assertThat(owners()).hasSize(1);
+    }
+
+    @Test
     void theWaitEndsAsSoonAsPingsPassAgain() {
         dropAllIpPacketsOfA();
         pair.run(10_000);
