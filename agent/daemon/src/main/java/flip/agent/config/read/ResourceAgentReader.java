@@ -119,6 +119,7 @@ final class ResourceAgentReader {
                     key,
                     key + " must be the name of a script or an absolute path, not " + ProblemText.quoted(name),
                     "A name is looked up in scripts_dir, with and without .sh.");
+            return ""; // The name could be that of the driver of jobs, which would be taken for another step.
         }
         return name;
     }
