@@ -218,7 +218,9 @@ final class GatewayProtocol implements WitnessProtocol {
         isWaitingForPing = false;
         // An earlier answer may come from a peer that hangs, and whose driver is about to remove the address. And a
         // winner may hear a second winner that is about to step back too, so that each would wait for the other.
-        if (isAddressInUse && pair.outcome() != Outcome.WON && now.isAfter(pair.silentSince().plus(self.timing().longestBinding()))) {
+        if (isAddressInUse
+                && pair.outcome() != Outcome.WON
+                && now.isAfter(pair.silentSince().plus(self.timing().longestBinding()))) {
             peerServedAt = now;
         }
         if (pair.outcome() == Outcome.WON) {

@@ -47,9 +47,12 @@ public final class BuiltInCheck {
      * tried.
      */
     public static Optional<String> tryOnce(HealthCheck check) throws InterruptedException {
-        if (check.kind() == HealthCheck.Kind.COMMAND
-                || check.kind() == HealthCheck.Kind.PLUGIN
-                || check.target().startsWith("https:")) {
+        boolean isBuiltIn = switch (check.kind()) {
+            case HTTP -> !check.target().startsWith("https:");
+            case TCP, PROCESS, PING, FILE, INTERFACE -> true;
+            case COMMAND, PLUGIN -> false;
+        };
+        if (!isBuiltIn) {
             return Optional.empty();
         }
         try {

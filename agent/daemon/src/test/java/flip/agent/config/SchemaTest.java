@@ -10,10 +10,12 @@ import dev.harrel.jsonschema.Validator;
 import dev.harrel.jsonschema.ValidatorFactory;
 import dev.harrel.jsonschema.providers.GsonNode;
 import flip.agent.config.read.ConfigKeys;
+import flip.systems.catalog.HealthCheck;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -77,6 +79,20 @@ class SchemaTest {
         assertThat(keys(schema, "properties", "admin", "properties")).isEqualTo(ConfigKeys.ADMIN.known());
         assertThat(keys(schema, "properties", "admin", "properties", "http", "properties"))
                 .isEqualTo(ConfigKeys.HTTP.known());
+    }
+
+    @Test
+    void theSchemaAllowsEachKindOfHealthCheck() {
+        JsonElement schema = JsonParser.parseString(Fixtures.text(Fixtures.resource("flip-configuration.schema.json")));
+
+        assertThat(schema.getAsJsonObject()
+                        .getAsJsonObject("$defs")
+                        .getAsJsonObject("health_check")
+                        .getAsJsonArray("oneOf"))
+                .map(it -> it.getAsJsonObject().get("required").getAsString())
+                .containsExactlyInAnyOrderElementsOf(Stream.of(HealthCheck.Kind.values())
+                        .map(HealthCheck.Kind::key)
+                        .toList());
     }
 
     private void assertPasses(String text) {

@@ -44,6 +44,9 @@ import java.util.stream.Collectors;
  * back if one fails to arrive. Only then does it place the drain itself. The other drains place their order at once:
  * that of one system or address (a ban), that with {@code --at-once}, and that for a reboot. Each then waits until the
  * server is really free of what it has given up, which includes its leaders and its open connections.
+ *
+ * <p>{@link Outcome} adds the warnings that all commands share, and {@link Operations} lets a repeated drain join the
+ * one that runs.
  */
 final class DrainCommands implements CommandHandler {
     /** Time for which the steps of an abandoned drain outlast their handovers. */
