@@ -27,7 +27,7 @@ request() {
 send() {
 	# The time limit includes the look-up of the name, which takes 5 s for each name server that is dead.
 	# Any user can read a command line, so the place and the credentials go through a pipe.
-	printf 'url = "%s"\nuser = "%s"\naws-sigv4 = "%s"\n' "${url%/}/$name" "$access_key:$secret_key" "aws:amz:$region:s3" |
+	printf 'url = "%s"\nuser = "%s"\naws-sigv4 = "%s"\n%s\n' "${url%/}/$name" "$access_key:$secret_key" "aws:amz:$region:s3" "$host_option" |
 		curl --disable --config - --silent --max-time 14 --write-out '%{http_code}' \
 			--header "x-amz-content-sha256: ${digest%% *}" "$@"
 }
@@ -48,10 +48,21 @@ refused() {
 	fail "the S3 service answers a $1 with HTTP $status$(printf %s "$body" | sed -n 's,.*<Code>\([A-Za-z]*\)</Code>.*, \1,p')"
 }
 
-read_conf
+read_conf url region access_key secret_key
 if [ -z "$url" ] || [ -z "$access_key" ] || [ -z "$secret_key" ]; then
 	fail "$conf needs url, access_key and secret_key"
 fi
+
+# Before 7.86, curl signs the host without its port. The service checks the signature against the header Host, so that
+# header must then leave the port out as well.
+host=${url#*://} host_option=''
+host=${host%%/*}
+case $host in *:*[0-9])
+	case $(curl --disable --version 2>/dev/null) in
+	'curl 7.7'* | 'curl 7.8'[0-5]*) host_option="header = \"Host: ${host%:*}\"" ;;
+	esac
+	;;
+esac
 
 case $form in
 get)

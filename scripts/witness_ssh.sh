@@ -56,6 +56,8 @@ request() {
 if capture request "$@"; then
 	printf %s "$output"
 else
+	# ssh names a line of the settings that it cannot read, such as one with a byte order mark, before its last line.
+	! error=$(printf '%s' "$output" | tr -d '\r' | grep -F -m 1 "$conf: line ") || fail "$error"
 	# The end of the last line has the cause, without the account and the host.
 	cause=$(printf '%s' "$output" | sed -n '$ { s/.*: //; s/^\(Connection [a-z]*\) by .*/\1/; s/^Connection to .* port [0-9]* //; p; }')
 	fail "ssh failed: ${cause:-the connection was lost}"

@@ -2,15 +2,23 @@
 # The start of witness_dir, witness_ssh and witness_s3. It checks the arguments, and sets $form, $name and $conf.
 # An error goes to the status and the log, so it names neither the place nor the credentials.
 
-fail() {
-	echo "$1" >&2
-	exit 1
-}
+# shellcheck source-path=SCRIPTDIR source=lib/conf.sh
+. "$(dirname "$0")/lib/conf.sh"
 
-# Reads $conf as shell variables. The shell's own error could quote a secret.
+# Sets the variables that the arguments name from the lines of $conf, whose values are quoted as in the shell.
+# The shell's own error could quote a secret, so ours has only the number of the line.
 read_conf() {
-	# shellcheck source=/dev/null
-	command . "$conf" 2>/dev/null || fail "$conf has an error: write lines such as name='value'"
+	names=$*
+	lines=$(print_conf | sed -E 's/^[[:space:]]*(export +)?//; s/^([a-z_]+)[[:space:]]*=[[:space:]]*/\1=/' | grep -an '^[^#]')
+	blanks=$IFS IFS='
+'
+	for line in $lines; do
+		IFS=$blanks number=${line%%:*} line=${line#*:}
+		error="$conf has an error in line $number: write NAME='VALUE', with one of these names: $names"
+		case " $names " in *" ${line%%=*} "*) ;; *) fail "$error" ;; esac
+		command eval "$line" 2>/dev/null || fail "$error"
+	done
+	IFS=$blanks
 }
 
 # Runs a command, and sets $output to what it prints. Returns its exit code. The output is limited to a little more than
@@ -43,5 +51,4 @@ case $name in '' | -* | *[!a-z0-9-]*) fail "NAME may have only lower-case letter
 conf=${WITNESS_CONF:-/etc/flip/$program.conf}
 [ -f "$conf" ] || [ "$program" != witness_ssh ] || fail "there is no file $conf: run flip witness USER@HOST, or copy /etc/flip from the other server"
 [ -f "$conf" ] || fail "there is no file $conf: see docs/guides/witness.md"
-[ -n "$(find -L "$conf" -user "$(id -u)" \( -perm 600 -o -perm 400 \))" ] ||
-	fail "$conf must belong to the agent's user, and have mode 600"
+require_private_conf

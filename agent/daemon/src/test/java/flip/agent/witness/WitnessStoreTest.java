@@ -2,6 +2,7 @@ package flip.agent.witness;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.common.collect.ImmutableList;
 import com.sun.net.httpserver.HttpExchange;
@@ -35,7 +36,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.AnnotatedElementContext;
+import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.io.TempDirFactory;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Claims through real programs, among them the shipped scripts. */
 class WitnessStoreTest {
@@ -118,6 +124,87 @@ class WitnessStoreTest {
         assertThat(claims.toFile().list()).containsExactly("flip-1");
     }
 
+    /** During a rolling upgrade, one server still runs the script of 1.1.0. */
+    @Test
+    void aFolderHasOneWinnerOfARaceWithTheScriptOfAnEarlierRelease() throws IOException {
+        shipped("witness_dir", "directory=" + folder);
+        String current = Files.readAllLines(folder.resolve("claim")).get(1);
+        Path earlier = SCRIPTS.resolveSibling("agent/daemon/src/test/resources/witness/witness_claim-1.1.0.sh");
+        program("case $2 in old*) cd '%s' && exec sh '%s' \"$@\" ;; esac\n%s".formatted(folder, earlier, current));
+
+        for (int round = 0; round < 10; round++) {
+            List<CompletableFuture<WitnessAnswer>> race = List.of(start("new.1", TIMEOUT), start("old.1", TIMEOUT));
+            List<WitnessAnswer> answers =
+                    race.stream().map(CompletableFuture::join).toList();
+
+            Path claim = folder.resolve("flip-1");
+            assertThat(answers)
+                    .containsOnly(
+                            new WitnessAnswer.Stored(7, Files.readString(claim).strip()));
+            Files.delete(claim);
+        }
+    }
+
+    /** The wrapper of mktemp plays the other host, which replaces the draft as soon as it learns its name. */
+    @Test
+    void aLinkInPlaceOfTheDraftIsNotWrittenThrough() throws IOException {
+        Path own = Files.writeString(folder.resolve("own"), "a file of this host");
+        program("name=$(PATH=/usr/bin:/bin mktemp \"$@\") && ln -sf '%s' \"$name\" && echo \"$name\"".formatted(own));
+        Files.move(folder.resolve("claim"), folder.resolve("mktemp"));
+        shipped("witness_dir", "directory=" + folder);
+        String script = Files.readAllLines(folder.resolve("claim")).get(1);
+        program("PATH='%s':$PATH %s".formatted(folder, script));
+
+        List<WitnessAnswer> answers = List.of(claim("a.1"), put("flip-2", record(100)));
+
+        assertThat(own).hasContent("a file of this host");
+        assertThat(answers).hasOnlyElementsOfType(WitnessAnswer.Unknown.class);
+    }
+
+    @Test
+    void aLinkInPlaceOfAClaimIsNeitherReadNorWrittenThrough() throws IOException {
+        Path own = Files.createDirectory(folder.resolve("own"));
+        shipped("witness_dir", "directory=" + folder);
+
+        Files.createSymbolicLink(folder.resolve("flip-1"), own);
+        String reason = failure();
+        assertThat(own).isEmptyDirectory();
+        assertThat(reason).contains("flip-1 is a symbolic link");
+
+        Files.createSymbolicLink(folder.resolve("flip-2"), Files.writeString(own.resolve("key"), "hunter2"));
+        assertThat(get("flip-2").toString()).contains("flip-2 is a symbolic link");
+    }
+
+    @Test
+    void aLinkOnTheWayToTheFolderIsFollowedOnlyOnTheRootFileSystem(@TempDir(factory = Share.class) Path share)
+            throws IOException {
+        assumeTrue(
+                Files.getAttribute(folder, "unix:dev").equals(Files.getAttribute(Path.of("/"), "unix:dev")),
+                "the temporary folder is not on the root file system");
+        Path claims = Files.createDirectory(share.resolve("claims"));
+        shipped(
+                "witness_dir",
+                "directory=" + Files.createSymbolicLink(folder.resolve("mnt"), folder.relativize(claims)) + "/");
+        assertThat(claim("a.1")).isEqualTo(new WitnessAnswer.Stored(7, "a.1"));
+
+        Path own = Files.createDirectory(folder.resolve("own"));
+        Files.move(claims, share.resolve("away"));
+        Files.createSymbolicLink(claims, own);
+        for (Path directory : List.of(claims, folder.resolve("mnt"))) {
+            shipped("witness_dir", "directory=" + directory);
+            assertThat(failure()).contains(claims + " is a symbolic link");
+        }
+        assertThat(own).isEmptyDirectory();
+    }
+
+    /** Makes a folder on another file system than the root, as a share is. */
+    static final class Share implements TempDirFactory {
+        @Override
+        public Path createTempDirectory(AnnotatedElementContext element, ExtensionContext test) throws IOException {
+            return Files.createTempDirectory(Path.of("/dev/shm"), "flip-share").toRealPath();
+        }
+    }
+
     @Test
     void aFolderKeepsTheFirstRecordAndReadsAClaim() throws IOException {
         shipped("witness_dir", "directory=" + folder);
@@ -179,11 +266,43 @@ class WitnessStoreTest {
 
     @Test
     void aFileOfCredentialsMustBePrivateAndIsNeverQuoted() throws IOException {
-        Path conf = shipped("witness_s3", "secret_key= hunter2");
+        Path conf = shipped("witness_s3", "secret_key='hunter2");
         assertThat(failure()).contains("has an error").doesNotContain("hunter2");
 
         Files.setPosixFilePermissions(conf, PosixFilePermissions.fromString("rw-r--r--"));
         assertThat(failure()).contains("mode 600");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "directory = %s",
+                "\tdirectory\t= '%s' # the share",
+                "# The share\r\n\r\ndirectory=%s\r",
+                "\uFEFFdirectory=%s",
+                "export directory=\"%s\""
+            })
+    void settingsMayBeWrittenAsPeopleDo(String text) throws IOException {
+        shipped("witness_dir", text.formatted(folder));
+
+        assertThat(claim("a.1")).isEqualTo(new WitnessAnswer.Stored(7, "a.1"));
+        assertThat(folder.resolve("flip-1")).hasContent("a.1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Region=hunter2", "region: hunter2", "region=eu hunter2", "region=$hunter2"})
+    void aLineThatIsNoSettingIsNamedByItsNumber(String line) throws IOException {
+        shipped("witness_s3", "# The bucket\n\n" + line + "\nurl=");
+
+        assertThat(failure()).contains("has an error in line 3").doesNotContain("hunter2");
+    }
+
+    @Test
+    void aLineThatSshCannotReadIsNamedByItsNumber() throws IOException {
+        assumeTrue(Files.isExecutable(Path.of("/usr/bin/ssh")), "ssh is not installed");
+        Path conf = shipped("witness_ssh", "\uFEFFHostName 127.0.0.1");
+
+        assertThat(failure()).contains(conf + ": line 1: Bad configuration option");
     }
 
     @Test

@@ -77,9 +77,7 @@ final class DemoCluster implements AutoCloseable {
                 Files.createDirectories(file(server, ""));
                 write(file(server, "flip.json"), config.of(server, file(server, "")));
                 write(file(server, DemoConfig.TOKEN_FILE), token);
-                if (isPair) {
-                    write(file(server, DemoWitness.CONF_FILE), DemoWitness.conf(file(server, "")));
-                }
+                witness.ifPresent(it -> it.setReachable(file(server, ""), false));
             }
         } catch (IOException e) {
             throw new CliException(ExitCode.FAILED, "cannot write in " + folder + ": " + e.getMessage());

@@ -5,34 +5,27 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 
 /**
- * The shared folder of {@code flip demo --pair}, for {@code witness_dir}. A symbolic link stands for the mount of each
- * server. It is there only while that server reaches the witness.
+ * The shared folder of {@code flip demo --pair}, for {@code witness_dir}. The settings of a server name that folder
+ * only while the server reaches the witness, and otherwise one that does not exist.
  */
 final class DemoWitness {
     static final String CONF_FILE = "witness_dir.conf";
-    private static final String MOUNT = "share";
 
     private final Path claims;
 
     DemoWitness(Path claims) throws IOException {
-        this.claims = Files.createDirectories(claims);
-    }
-
-    /** Text of {@link #CONF_FILE} for the server with this folder. */
-    static String conf(Path serverFolder) {
-        return "directory=" + ShellQuoting.line(serverFolder.resolve(MOUNT).toString()) + "\n";
+        this.claims = Files.createDirectories(claims).toRealPath();
     }
 
     void setReachable(Path serverFolder, boolean isReachable) {
-        Path mount = serverFolder.resolve(MOUNT);
+        Path directory = isReachable ? claims : claims.resolve("unreachable");
         try {
-            if (!isReachable) {
-                Files.deleteIfExists(mount);
-            } else if (!Files.isSymbolicLink(mount)) {
-                Files.createSymbolicLink(mount, claims);
-            }
+            Path draft = Files.createTempFile(serverFolder, CONF_FILE, "");
+            Files.writeString(draft, "directory=" + ShellQuoting.line(directory.toString()) + "\n");
+            Files.move(draft, serverFolder.resolve(CONF_FILE), StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -160,7 +160,6 @@ public final class DoctorCommand implements Callable<Integer> {
         }
         findings.addAll(new MembersCheck(settings, inForce, agent).findings());
         findings.addAll(StoreCheck.ofFile(server.config(), settings));
-        findings.addAll(SharedDirectoryCheck.findings(settings));
         findings.addAll(StoreNameCheck.OF_THIS_HOST.findings(settings));
         agent.ifPresent(report -> findings.addAll(StoreCheck.ofAgent(report)));
         findings.addAll(AlertCheck.findings(server.config(), settings, testAlert));

@@ -40,7 +40,7 @@ record StoreNameCheck(Path root, int dnsPort) {
 
     /** The host in the file of each program. */
     private static final ImmutableMap<String, Pattern> HOST = ImmutableMap.of(
-            "witness_s3", Pattern.compile("(?m)^\\s*url=['\"]?\\w+://([\\w.-]+)"),
+            "witness_s3", Pattern.compile("(?m)^[^#\\n]*\\burl\\s*=\\s*['\"]?\\w+://([\\w.-]+)"),
             "witness_ssh", Pattern.compile("(?mi)^\\s*HostName[\\s=]+\"?([\\w.-]+)\"?\\s*$"));
 
     /** The C library ignores any further ones. */
@@ -82,7 +82,7 @@ record StoreNameCheck(Path root, int dnsPort) {
                                 ("%s cannot be resolved without the name server %s, which can fail"
                                                 + " together with the other server. There would then be no failover")
                                         .formatted(name.get(), others),
-                                "add a name server outside the pair, or write the name into /etc/hosts"));
+                                "add a name server outside the pair, or, if the witness is a host of your own, write its name into /etc/hosts"));
     }
 
     /** Asks one chosen name server. Java's usual resolver does not tell which one has answered. */

@@ -63,12 +63,17 @@ class DemoClusterTest {
             cluster.powerOn(2);
 
             cluster.plug(0, false);
-            assertThat(cluster.file(0, "share")).doesNotExist();
-            assertThat(cluster.file(1, "share")).isDirectory();
+            assertThat(share(cluster, 0)).doesNotExist();
+            assertThat(share(cluster, 1)).isDirectory();
 
             cluster.plug(2, false);
-            assertThat(cluster.file(1, "share")).doesNotExist();
+            assertThat(share(cluster, 1)).doesNotExist();
         }
+    }
+
+    private static Path share(DemoCluster cluster, int server) throws IOException {
+        String line = Files.readString(cluster.file(server, DemoWitness.CONF_FILE));
+        return Path.of(line.strip().replace("directory=", ""));
     }
 
     @Test

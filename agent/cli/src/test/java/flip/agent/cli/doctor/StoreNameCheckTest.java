@@ -76,7 +76,7 @@ class StoreNameCheckTest {
     @Test
     void theNameOfABucketIsFoundAndSoAreTheServersOfSystemdResolved() throws IOException {
         program = "witness_s3";
-        write("etc/flip/witness_s3.conf", "region=x\nurl='https://pail.example:8333/flip'");
+        write("etc/flip/witness_s3.conf", "region=x\r\n#url=http://old\r\nurl = 'https://pail.example:8333/flip'");
         write("run/systemd/resolve/resolv.conf", "nameserver 10.0.0.50");
 
         assertThat(check("nameserver 127.0.0.53").toString())
