@@ -77,7 +77,9 @@ class ShellScriptsTest {
             }
         }
         try (Stream<Path> files = Files.walk(ROOT.resolve("examples"))) {
-            files.filter(file -> file.resolveSibling("").endsWith("scripts")).forEach(found::add);
+            files.filter(file ->
+                            Files.isRegularFile(file) && file.resolveSibling("").endsWith("scripts"))
+                    .forEach(found::add);
         }
         return found;
     }
