@@ -13,8 +13,14 @@ program=alert_webhook
 
 [ -e "$conf" ] || fail "there is no file $conf with the URL of the webhook: see docs/guides/monitoring.md"
 
-{
+print_json() {
 	printf '{"text": "'
 	{ printf '%s\n\n' "$FLIP_SUBJECT" && cat; } | tr -d '\000-\011\013-\037' | sed 's/[\\"]/\\&/g; s/$/\\n/' | tr -d '\n'
 	printf '"}'
-} | send --config "$conf" --fail --header 'Content-Type: application/json' --data-binary @-
+}
+
+said=$(print_json | send --fail --write-out '\nHTTP %{http_code}\n' --header 'Content-Type: application/json' --data-binary @-) ||
+	curl_failed "$said"
+# curl takes a redirect for a success, but that is how Slack answers a wrong URL.
+status=$(printf '%s\n' "$said" | grep -x -m 1 'HTTP [^2]..')
+[ -z "$status" ] || fail "the webhook answers with $status, so it has not taken the alert: check the URL in $conf"

@@ -22,6 +22,7 @@ import flip.systems.event.RunOutcome;
 import flip.systems.reconciler.ScriptEnvironment;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -162,7 +163,7 @@ public final class AlertHook implements AutoCloseable {
             sender.failed(now());
             throw e;
         }
-        Threads.reportIfFails(run(programs, self, hook, subject, text)
+        Threads.reportIfFails(programs.runOwn(hook, variables(self, subject), text, TIMEOUT)
                 .thenAccept(outcome -> schedule(Duration.ZERO, () -> ended(sender, alert, subject, outcome))));
     }
 
@@ -191,22 +192,21 @@ public final class AlertHook implements AutoCloseable {
         return new Moment(System.nanoTime());
     }
 
-    /**
-     * Runs a hook once.
-     *
-     * @param subject one line, which the hook finds in {@code FLIP_SUBJECT}
-     * @param text its standard input
-     */
-    public static CompletableFuture<RunOutcome> run(
-            ProgramRunner programs, ServerId self, Program hook, String subject, String text) {
-        Map<String, String> variables = Map.of(
+    private static Map<String, String> variables(ServerId self, String subject) {
+        return Map.of(
                 ScriptEnvironment.EVENT,
                 EVENT,
                 "FLIP_SERVER",
                 self.value(),
                 "FLIP_SUBJECT",
                 TextSanitizer.printable(subject));
-        return programs.runOwn(hook, variables, text, TIMEOUT);
+    }
+
+    /** Sends a test alert. {@code FLIP_TEST} lets a hook report a partial failure, which is not tried again. */
+    public static CompletableFuture<RunOutcome> sendTest(ProgramRunner programs, ServerId self, Program hook) {
+        Map<String, String> variables = new HashMap<>(variables(self, "flip on " + self + ": a test"));
+        variables.put("FLIP_TEST", "1");
+        return programs.runOwn(hook, variables, "This is a test alert from `flip doctor`.\n", TIMEOUT);
     }
 
     /** Has a shipped hook check its arguments, its file of options and curl, without sending anything. */

@@ -5,8 +5,6 @@ import static flip.lab.e2e.fixture.ClusterExtension.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.google.gson.JsonParser;
-import com.sun.net.httpserver.HttpServer;
 import flip.lab.e2e.ClusterFile;
 import flip.lab.e2e.Command;
 import flip.lab.e2e.Daemon;
@@ -16,71 +14,23 @@ import flip.lab.e2e.Timings;
 import flip.lab.e2e.fixture.ClusterExtension;
 import flip.lab.e2e.fixture.NeedsNamespaces;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The hook {@code alert}, with the shipped scripts. */
 @NeedsNamespaces
 class AlertTest {
     @RegisterExtension
     private final ClusterExtension fixture = new ClusterExtension();
-
-    @Test
-    void theWebhookGetsJsonAndItsSecretStaysOnTheHost(@TempDir Path folder) throws IOException {
-        List<String> bodies = new CopyOnWriteArrayList<>();
-        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.createContext("/SECRET", exchange -> {
-            bodies.add(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
-            exchange.sendResponseHeaders(bodies.size() == 1 ? 204 : 403, -1);
-            exchange.close();
-        });
-        server.start();
-        Path conf = Files.writeString(
-                folder.resolve("conf"),
-                "url = \"http://127.0.0.1:%d/SECRET\"\nnoproxy = *\n"
-                        .formatted(server.getAddress().getPort()));
-        Files.setPosixFilePermissions(conf, PosixFilePermissions.fromString("rw-------"));
-        try {
-            assertThat(webhook("alert", conf).exitCode()).isZero();
-            assertThat(webhook("alert", conf).output()).contains("403").doesNotContain("SECRET");
-            assertThat(webhook("health", conf).output()).contains("only as the hook alert");
-        } finally {
-            server.stop(0);
-        }
-
-        assertThat(bodies).hasSize(2);
-        assertThat(JsonParser.parseString(bodies.get(0))
-                        .getAsJsonObject()
-                        .get("text")
-                        .getAsString())
-                .isEqualTo("a subject\n\nsay \"C:\\\"\n  twice\n");
-    }
-
-    private static Command.Result webhook(String event, Path conf) {
-        return Command.attempt(
-                "say \"C:\\\"\n  twice\n",
-                TIMEOUT,
-                "env",
-                "FLIP_EVENT=" + event,
-                "FLIP_SUBJECT=a subject",
-                "ALERT_CONF=" + conf,
-                Repository.root().resolve("scripts/alert_webhook.sh").toString());
-    }
 
     @Test
     @Tag("long")

@@ -44,12 +44,7 @@ final class AlertCheck {
                             CHECK, name + " is installed; `flip doctor --test-alert` sends a test alert through it")));
         }
         try (ProgramRunner programs = ProgramRunner.ofFile(settings, file)) {
-            RunOutcome outcome = AlertHook.run(
-                            programs,
-                            settings.self(),
-                            settings.alert(),
-                            "flip on " + settings.self() + ": a test",
-                            "This is a test alert from `flip doctor`.\n")
+            RunOutcome outcome = AlertHook.sendTest(programs, settings.self(), settings.alert())
                     .join();
             return List.of(
                     outcome instanceof RunOutcome.Succeeded
