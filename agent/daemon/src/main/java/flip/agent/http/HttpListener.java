@@ -149,9 +149,9 @@ public final class HttpListener implements AutoCloseable {
         } catch (IOException e) {
             found.add(Problem.of(
                             ProblemCode.HTTP_UNAVAILABLE, "the " + kind + " token is not accepted: " + e.getMessage())
-                    .withRemedy("Write a new one as the agent's user: `flip key generate | install -m 600 /dev/stdin "
-                            + ShellQuoting.quoted(file)
-                            + "`."));
+                    .withRemedy("Write a new one as the agent's user: "
+                            + "`install -m 600 /dev/null %1$s && flip key generate >%1$s`."
+                                    .formatted(ShellQuoting.quoted(file))));
             return "";
         }
     }

@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
                     + " itself."
         },
         exitCodeList = {"0:The token was printed.", "1:The agent has no such token.", "3:No agent answers."},
-        footer = {"  sudo flip token", "  sudo flip token --read | install -m 600 /dev/stdin read.token"})
+        footer = {"  sudo flip token", "  (umask 077 && sudo flip token --read >read.token)"})
 public final class TokenCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
