@@ -48,7 +48,7 @@ public final class AgentMain {
                 Logging.stop();
             }
         }
-        System.err.println(TextSanitizer.printableJson(readResult.report()));
+        System.err.println(TextSanitizer.printableJson(readResult.reportWithoutExcerpts()));
         return StartSettings.isPermanentFailure(config, readResult) ? Agent.HALTED : Agent.CANNOT_START;
     }
 

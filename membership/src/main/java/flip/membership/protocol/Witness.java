@@ -17,7 +17,13 @@ public sealed interface Witness {
      *
      * @param program command that writes to the store, without the name and the value
      */
-    record Store(ImmutableList<String> program) implements Witness {}
+    record Store(ImmutableList<String> program) implements Witness {
+        /** Leaves out the arguments, because they may contain a password. */
+        @Override
+        public String toString() {
+            return "store " + program.stream().findFirst().orElse("");
+        }
+    }
 
     /**
      * A host on the link that answers ARP or NDP. It answers both voters, so both may win.

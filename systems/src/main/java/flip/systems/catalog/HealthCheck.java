@@ -148,9 +148,19 @@ public record HealthCheck(
         return QUERY.matcher(URL.matcher(text).replaceAll("$1$2")).replaceAll("");
     }
 
-    /** Names the check for people, {@link #withoutSecrets}. */
+    /**
+     * Names the check among those of its system. Two checks may differ only in what their names leave out, and the
+     * position in the list, counted from 1, then tells them apart.
+     */
+    public String nameAmong(List<HealthCheck> checks) {
+        String name = toString();
+        boolean isAmbiguous = checks.stream().anyMatch(it -> !it.equals(this) && name.equals(it.toString()));
+        return isAmbiguous ? name + " (check " + (checks.indexOf(this) + 1) + ")" : name;
+    }
+
+    /** Names the check for people, {@link #withoutSecrets}, and without the arguments of a command. */
     @Override
     public String toString() {
-        return kind.key() + " " + Ascii.truncate(withoutSecrets(String.join(" ", words)), 100, "...");
+        return kind.key() + " " + Ascii.truncate(withoutSecrets(target()), 100, "...");
     }
 }

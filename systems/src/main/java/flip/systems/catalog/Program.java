@@ -23,8 +23,9 @@ public record Program(ImmutableList<String> words) {
         return words.subList(1, words.size());
     }
 
+    /** Leaves out the arguments, because they may contain a password. */
     @Override
     public String toString() {
-        return String.join(" ", words);
+        return isPresent() ? name() : "";
     }
 }

@@ -35,6 +35,7 @@ final class CheckState {
     private int contraryResults;
 
     private int stableResults = STABLE_RESULTS;
+    /** The failure that the condition reports. */
     private String reason = "";
 
     /** The last result, and how often in a row it has come. */
@@ -55,16 +56,24 @@ final class CheckState {
 
     private HealthCondition condition;
     private final HealthCheck check;
+    private String name;
 
     /**
      * Makes the state of a check that has this fitness until its first result.
      *
+     * @param name see {@link HealthCheck#nameAmong}
      * @param isAdded whether a new configuration has brought the check to a server that works
      */
-    CheckState(HealthCheck check, Fitness initial, boolean isAdded) {
+    CheckState(HealthCheck check, String name, Fitness initial, boolean isAdded) {
         repeatsFirstFailure = isAdded && !check.role();
         this.check = check;
-        condition = conditionOf(initial == Fitness.FALLING, true, check + ": not checked yet");
+        this.name = name;
+        condition = conditionOf(initial == Fitness.FALLING, true, "not checked yet");
+    }
+
+    /** Sets the name that the condition has from the next try on. */
+    void setName(String name) {
+        this.name = name;
     }
 
     HealthCondition condition() {
@@ -146,7 +155,7 @@ final class CheckState {
         // Each new reason costs a view, so a failed check changes its reason only for one that
         // lasts.
         if (failure.isPresent() && (!tried || passing || repeats == STABLE_RESULTS)) {
-            reason = check + ": " + failure.get();
+            reason = failure.get();
         }
         if (tried && failure.isEmpty() == passing) {
             stableResults = contraryResults > 0 ? 0 : Math.min(STABLE_RESULTS, stableResults + 1);
@@ -175,14 +184,14 @@ final class CheckState {
                 : conditionOf(
                         passing,
                         isChanging,
-                        !passing && isChanging
-                                ? check + ": it passes again, but not yet `rise` times in a row"
-                                : reason);
+                        !passing && isChanging ? "it passes again, but not yet `rise` times in a row" : reason);
     }
 
     private HealthCondition conditionOf(boolean passesNow, boolean isChanging, String words) {
         return HealthCondition.of(
-                passesNow ? Grade.OK : check.grade(), passesNow == isChanging ? check.grade() : Grade.OK, words);
+                passesNow ? Grade.OK : check.grade(),
+                passesNow == isChanging ? check.grade() : Grade.OK,
+                name + ": " + words);
     }
 
     /** A check that has just recovered keeps its former grade here. So the end of a shared fault moves nothing. */

@@ -49,7 +49,9 @@ public final class SystemHealth {
         checks.keySet().retainAll(configured.stream().map(HealthCheck::id).toList());
         for (HealthCheck check : configured) {
             Fitness initial = unproven && check.failure() == Fitness.UNFIT ? Fitness.RISING : Fitness.FALLING;
-            checks.computeIfAbsent(check.id(), id -> new CheckState(check, initial, !unproven));
+            String name = check.nameAmong(configured);
+            checks.computeIfAbsent(check.id(), id -> new CheckState(check, name, initial, !unproven))
+                    .setName(name);
         }
         if (isStarting) {
             role = ServiceRole.STANDBY;

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableList;
 import flip.membership.protocol.Fitness;
+import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.Moment;
+import flip.membership.protocol.Witness;
 import flip.systems.catalog.HealthCheck;
+import flip.systems.catalog.Program;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,5 +98,53 @@ class SystemHealthTest {
                         .map(it -> damping.recovered(new Moment(0).plus(Duration.ofMinutes(it)))
                                 .toSeconds()))
                 .containsExactly(0L, 5L, 10L, 20L, 0L);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/usr/bin/mysqladmin -pSECRET ping, /usr/bin/mysqladmin", "curl -u user:SECRET localhost, curl"})
+    void aReasonNamesTheProgramOfACheckWithoutItsArguments(String line, String program) {
+        HealthCheck check = command(line);
+        health.configure(List.of(MAJOR, check), true);
+        assertThat(reasons()).contains("command " + program + ": not checked yet");
+
+        probe(check, "-");
+        assertThat(reasons()).contains("command " + program + ": no");
+
+        probe(check, "++---+");
+        assertThat(reasons()).contains("command " + program + ": it passes again, but not yet `rise` times in a row");
+    }
+
+    @Test
+    void checksWithTheSameProgramAreToldApartByTheirPresentPosition() {
+        HealthCheck first = command("curl -u a:SECRET localhost:1");
+        HealthCheck second = command("curl -u b:SECRET localhost:2");
+        health.configure(List.of(first, second), true);
+        probe(first, "+");
+        probe(second, "-");
+        assertThat(reasons()).containsExactly("command curl (check 2): no");
+
+        health.configure(List.of(second, first), false);
+        probe(second, "-");
+
+        assertThat(reasons()).containsExactly("command curl (check 1): no");
+    }
+
+    /** The message of an internal error may contain a whole run or system, and goes into the log. */
+    @Test
+    void noRecordPrintsTheArgumentsOfItsProgram() {
+        ImmutableList<String> words = ImmutableList.of("fence", "-pSECRET");
+
+        assertThat(new Program(words)).hasToString("fence");
+        assertThat(new Witness.Store(words)).hasToString("store fence");
+    }
+
+    private static HealthCheck command(String line) {
+        Duration second = Duration.ofSeconds(1);
+        ImmutableList<String> words = ImmutableList.copyOf(line.split(" "));
+        return new HealthCheck(HealthCheck.Kind.COMMAND, words, false, second, second, 2, 3, Fitness.UNFIT);
+    }
+
+    private List<String> reasons() {
+        return health.problems().map(HealthCondition::reason).toList();
     }
 }

@@ -227,4 +227,14 @@ class ReportTest {
                 .doesNotContain(key);
         assertThat(Fixtures.problems("{\"key_file\": \"" + key + "x\"}")).doesNotContain(key);
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"[{\"command\": \"probe -phunter2\", \"rise\": 0}]", "\"probe -phunter2\""})
+    void theLogOfARefusedStartHasNoArgumentsOfACheck(String health) {
+        String text = "{\"cluster\": {\"system\": {\"ip\": {\n\"health\": " + health + "}}}}";
+
+        assertThat(Fixtures.read(text, new LocalIdSource.Anyone()).reportWithoutExcerpts())
+                .contains("$.cluster.system.ip.health")
+                .doesNotContain("hunter2");
+    }
 }

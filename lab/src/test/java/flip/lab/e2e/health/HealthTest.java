@@ -211,7 +211,7 @@ class HealthTest {
 
         fixture.agents().startAll();
 
-        fixture.awaitProblem("flip", "flip is deprioritized for system ip: command /usr/bin/yes y: no");
+        fixture.awaitProblem("flip", "flip is deprioritized for system ip: command /usr/bin/yes: no");
     }
 
     /** The first try of the hung check lasts for longer than this test waits. */

@@ -182,7 +182,12 @@ public final class DoctorCommand implements Callable<Integer> {
                     BuiltInCheck.tryOnce(check)
                             .ifPresent(why -> findings.add(Finding.warn(
                                     "health check",
-                                    "%s of system %s fails: %s".formatted(check, spec.name(), why),
+                                    "%s of system %s fails: %s"
+                                            .formatted(
+                                                    check.nameAmong(
+                                                            spec.supervision().health()),
+                                                    spec.name(),
+                                                    why),
                                     "start the service, or correct the check")));
                 }
             }

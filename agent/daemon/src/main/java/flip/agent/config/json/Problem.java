@@ -64,6 +64,10 @@ public record Problem(
         return new Problem(Severity.WARNING, file, position, excerpt, what, remedy, remedyCitesLine);
     }
 
+    public Problem withoutExcerpt() {
+        return new Problem(severity, file, position, Optional.empty(), what, remedy, remedyCitesLine);
+    }
+
     /** Text on one line, for a log. */
     public String line() {
         return at()

@@ -26,7 +26,7 @@ final class ProgramReader {
         if (!program.isPresent()
                 || program.name().isEmpty()
                 || !isScript(program.name())
-                || program.toString().contains("\0")) {
+                || program.words().stream().anyMatch(it -> it.contains("\0"))) {
             of.refuse(
                     key,
                     key + " must begin with the name of a script or an absolute path",

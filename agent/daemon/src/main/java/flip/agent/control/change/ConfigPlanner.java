@@ -176,7 +176,11 @@ public final class ConfigPlanner {
             effect = "finds no primary of system %s on %s".formatted(system, servers);
         }
         return "%s: the new %s `%s` fails there: %s"
-                .formatted(effect, check.role() ? "role check" : "check", check, failed.reason());
+                .formatted(
+                        effect,
+                        check.role() ? "role check" : "check",
+                        check.nameAmong(failed.check().spec().supervision().health()),
+                        failed.reason());
     }
 
     private static String clause(Risk.Kind kind, String subjects) {
