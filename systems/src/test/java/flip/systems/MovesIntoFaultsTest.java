@@ -40,7 +40,7 @@ class MovesIntoFaultsTest {
     private final Map<String, ClusterSpec> documents = new HashMap<>();
     private final Set<String> stopped = new TreeSet<>();
 
-    /** When in each second a server tries its check. */
+    /** When in each interval a server tries its check. */
     private final Map<String, Integer> phases = new TreeMap<>(Map.of("a", 0, "b", 500));
 
     /** Owners so far, without the first. */
@@ -82,7 +82,7 @@ class MovesIntoFaultsTest {
     private void run(long length) {
         for (long end = millis + length; millis < end; millis += STEP_MILLIS) {
             phases.forEach((server, phase) -> {
-                if (millis % 1000 == phase) {
+                if (millis % check.interval().toMillis() == phase) {
                     all.testNode(server)
                             .step(new Event.Probed(
                                     "ip",
@@ -255,6 +255,45 @@ class MovesIntoFaultsTest {
         run(2700);
 
         assertThat(moves).containsExactly("b");
+    }
+
+    /** This is what the import makes of a check with a weight and {@code interval 10}. */
+    private HealthCheck rareCheckWithPenalty() {
+        Duration interval = Duration.ofSeconds(10);
+        return new HealthCheck(HealthCheck.Kind.TCP, check.words(), true, interval, interval, 1, 1, Fitness.AVOIDED)
+                .with(false, 20);
+    }
+
+    @Test
+    void theAddressFollowsAServiceThatMovesWithinThreeSecondsHoweverRareItsCheck() {
+        check = rareCheckWithPenalty();
+        stopped.add("b");
+        start(true);
+
+        for (String next : List.of("b", "a", "b")) {
+            stopped.remove(next);
+            stopped.add(owner);
+            run(4000);
+            assertThat(owner).isEqualTo(next);
+            run(16_000);
+        }
+
+        assertThat(moves).containsExactly("b", "a", "b");
+    }
+
+    @Test
+    void servicesWithAPenaltyThatRecoverWithinThreeSecondsMoveNothing() {
+        check = rareCheckWithPenalty();
+        phases.putAll(Map.of("a", 2500, "b", 0));
+        stopped.add("b");
+        start(true);
+        stopped.add("a");
+        run(20_000);
+
+        stopped.clear();
+        run(20_000);
+
+        assertThat(moves).isEmpty();
     }
 
     /** The check fails wherever the address is, and passes 2 s after it has left. */

@@ -23,6 +23,12 @@ final class CheckState {
     private static final Duration MAX_UNSERVED_WAIT = Duration.ofSeconds(2);
 
     /**
+     * Longest wait for such a server while it is only deprioritized, which is as long as keepalived's backup waits. Its
+     * service may have moved here for good, and clients must not wait for a whole interval of a rare check.
+     */
+    private static final Duration MAX_DEPRIORITIZED_WAIT = Duration.ofSeconds(3);
+
+    /**
      * Whether a first failure must be repeated before it counts. The other servers must first report that they try the
      * check, too.
      */
@@ -174,8 +180,8 @@ final class CheckState {
         if (wasFailing && passing) {
             // One good try shows the recovery of another server.
             Moment shownAt = firstPassAt.plus(check.interval()).plus(RECOVERY_SKEW);
-            recoveredEverywhereAt =
-                    check.failure() == Fitness.UNFIT ? Moment.earlier(shownAt, now.plus(MAX_UNSERVED_WAIT)) : shownAt;
+            Duration maxWait = check.failure() == Fitness.UNFIT ? MAX_UNSERVED_WAIT : MAX_DEPRIORITIZED_WAIT;
+            recoveredEverywhereAt = Moment.earlier(shownAt, now.plus(maxWait));
         }
         tried = true;
         boolean isChanging = !check.role() && contraryResults > 0 && stableResults == STABLE_RESULTS;
