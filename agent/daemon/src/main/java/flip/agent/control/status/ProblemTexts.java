@@ -54,6 +54,9 @@ final class ProblemTexts {
     private static final String UNSET_ROUTE_REMEDY =
             "Correct `routes` in flip.json, or connect that server to the network of the route's gateway.";
 
+    private static final String ROLE_CHECK_ADVICE =
+            " If the check is meant to pass on only one server, give it \"role\": true, and no penalty.";
+
     private final NodeStatus status;
     private final ServerId self;
     private final AgentPart agent;
@@ -260,7 +263,11 @@ final class ProblemTexts {
         Problem problem = Problem.of(finding.code(), health.sentence(server(finding), finding.system()))
                 .with("fitness", health.word())
                 .with("reason", health.fullReason());
-        if (health.fitness() != Fitness.AVOIDED || health.has(HealthCondition.Flag.CHECK_FAILS)) {
+        if (health.has(HealthCondition.Flag.CHECK_FAILS)) {
+            boolean mayNeedRole = finding.code() == ProblemCode.UNFIT && health.role() == ServiceRole.UNKNOWN;
+            return mayNeedRole ? problem.withRemedy(problem.remedy() + ROLE_CHECK_ADVICE) : problem;
+        }
+        if (health.fitness() != Fitness.AVOIDED) {
             return problem;
         }
         if (health.has(HealthCondition.Flag.UNSET_ROUTE)) {

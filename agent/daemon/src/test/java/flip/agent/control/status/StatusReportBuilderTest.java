@@ -33,6 +33,7 @@ import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
+import flip.membership.protocol.ServiceRole;
 import flip.membership.protocol.View;
 import flip.membership.protocol.Witness;
 import flip.membership.witness.WitnessStatus;
@@ -694,6 +695,26 @@ class StatusReportBuilderTest {
         hostDefects = List.of(new HostFacts.Defect("mail", defect, REASON));
 
         assertThat(tree()).isEqualTo(tree);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "UNFIT, true, UNKNOWN, true",
+        "AVOIDED, true, UNKNOWN, true",
+        "UNFIT, false, UNKNOWN, false",
+        "UNFIT, true, STANDBY, false"
+    })
+    void theRemedyForAFailedCheckNamesTheRoleCheckUnlessTheSystemHasOne(
+            Fitness fitness, boolean checkFails, ServiceRole role, boolean isNamed) {
+        reports(
+                OTHER,
+                HealthCondition.of(fitness, "no container")
+                        .with(HealthCondition.Flag.CHECK_FAILS, checkFails)
+                        .withRole(role));
+
+        assertThat(tree()).isEqualTo("unfit");
+        assertThat(report().problems().get(0).remedy().contains("\"role\": true"))
+                .isEqualTo(isNamed);
     }
 
     @Test
