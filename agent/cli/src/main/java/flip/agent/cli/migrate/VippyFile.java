@@ -14,8 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
-/** Translates a configuration of vippy. That is JavaScript, so single quotes and comments are read, too. */
+/** Translates a configuration of vippy. Its README writes JavaScript, so single quotes, comments and trailing commas are read, too. */
 final class VippyFile {
     private static final String SYSTEM = "ip";
     private static final String INTERFACE = "interface";
@@ -25,6 +26,14 @@ final class VippyFile {
             "chat_interface", "the servers talk over the network of their \"ip\"",
             "arp-cache", "nothing to set; flip shares new neighbours every second",
             "management", "run `flip status`; its socket is /run/flip/flip.sock, or \"admin\": {\"socket\": PATH}");
+
+    /** A comment, which may run to the end of the file. */
+    private static final String COMMENT = "(?://|#)[^\\r\\n]*+|/\\*.*?(?:\\*/|\\z)";
+
+    /** A comma before a closing brace, or else a string or a comment, in which such a comma means nothing. */
+    private static final Pattern TRAILING_COMMA = Pattern.compile(
+            "(?<kept>\"(?:[^\"\\\\]|\\\\.)*+\"?|'(?:[^'\\\\]|\\\\.)*+'?|" + COMMENT + ")|,(?=(?:\\s|" + COMMENT + ")*+})",
+            Pattern.DOTALL);
 
     private VippyFile() {}
 
@@ -57,8 +66,10 @@ final class VippyFile {
     }
 
     private static JsonObject parse(String text) {
+        // Gson accepts a comma at the end of a list, but not at the end of an object.
+        String json = TRAILING_COMMA.matcher(text).replaceAll("${kept}");
         // The parser's own report of a wrong type would quote the file, with its secret.
-        if (JsonParser.parseString(text) instanceof JsonObject file && file.has("vips") && file.has("nodes")) {
+        if (JsonParser.parseString(json) instanceof JsonObject file && file.has("vips") && file.has("nodes")) {
             return file;
         }
         throw new IllegalArgumentException("it lacks \"vips\" or \"nodes\"");

@@ -166,6 +166,21 @@ class ImportCommandTest {
     }
 
     @Test
+    void aCommaMayEndEachObjectOfVippy() throws IOException {
+        String file = """
+            {
+              "secret": "a\\",}", // It's no end: ,}
+              nodes: [a, b, c,],
+              vips: [[{ip: '192.0.2.50', interface: 'e,}', /* the first, } */ },],],
+              version: 7, // The last one.
+            }
+            """;
+
+        assertThat(said("vippy", file)).contains("is written");
+        assertThat(result()).content().contains("192.0.2.50", "\"interface\": \"e,}\"", "\"version\": 7");
+    }
+
+    @Test
     void eachNodeOfVippyKeepsItsInterface() throws IOException {
         String first = """
             {nodes: [a, b, c], vips: [[{ip: '192.0.2.50', interface: eth0}], [{ip: '192.0.2.51', interface: eth1}]]}
