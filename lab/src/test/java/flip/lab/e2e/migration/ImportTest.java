@@ -8,6 +8,7 @@ import flip.lab.e2e.ClusterFile;
 import flip.lab.e2e.Command;
 import flip.lab.e2e.Daemon;
 import flip.lab.e2e.Host;
+import flip.lab.e2e.Hosts;
 import flip.lab.e2e.Repository;
 import flip.lab.e2e.fixture.ClusterExtension;
 import flip.lab.e2e.fixture.NeedsNamespaces;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -188,6 +190,43 @@ class ImportTest {
         assertThat(Files.readAllLines(folder.resolve("node1.log")))
                 .containsSubsequence("backup", "master", "fault", "backup", "master", "fault")
                 .endsWith("stop");
+    }
+
+    /** Imports a file for one address on eth0 with this check, whose script gets the text, and starts the agents. */
+    private void startWithCheck(String address, String script, String settings) throws IOException {
+        Path check = Files.writeString(folder.resolve("check"), script);
+        Path file = Files.writeString(folder.resolve("keepalived.conf"), """
+        vrrp_script service {
+            script "/bin/sh %s"
+            user root
+            %s
+        }
+        vrrp_instance web {
+            @node1 priority 110
+            @node2 priority 100
+            interface eth0
+            track_script { service }
+            virtual_ipaddress { %s/24 }
+        }
+        """.formatted(check, settings, address));
+        imported("keepalived", file, List.of(address)).json().addProperty("mature", 0);
+        fixture.agents().startAll();
+        fixture.awaitTable(Map.of(address, "node1"));
+    }
+
+    @Test
+    @Tag("extras")
+    void aCheckThatLooksForTheAddressAsKeepalivedShowedItNoticesADeadService() throws IOException {
+        String address = Hosts.NET + 50; // The servers have their own addresses in this subnet.
+        startWithCheck(address, """
+            ip address show eth0 | grep -q '%s/24 .*secondary' || exit 0
+            test ! -e %s/$FLIP_SERVER.dead
+            """.formatted(address, folder), "");
+
+        Files.createFile(folder.resolve("node1.dead"));
+
+        fixture.awaitLogLine(Pattern.compile("node1 fails its health check"), "node2");
+        fixture.awaitTable(Map.of(address, "node2"));
     }
 
     private void awaitBothOn(String host) {

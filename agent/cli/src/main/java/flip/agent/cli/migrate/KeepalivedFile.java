@@ -57,18 +57,21 @@ final class KeepalivedFile {
         }
         List<Directive> parsed = new ArrayList<>();
         List<List<VrrpGroup>> systems = new ArrayList<>();
+        List<ScriptReader> scripts = new ArrayList<>();
         for (String router : routers) {
             int index = parsed.size();
             Directive file = parse(paths.get(index < paths.size() ? index : 0), router);
             checkUnicast(file, router, index < paths.size());
-            VrrpGroup.readAll(router, file, files, to).forEach(it -> join(it, systems));
+            scripts.add(new ScriptReader(file, files, to));
+            VrrpGroup.readAll(router, file, scripts.get(index), to).forEach(it -> join(it, systems));
             parsed.add(file);
         }
         timings(parsed);
         mail(parsed);
         withFile.addAll(routers.subList(0, paths.size()));
         Priorities priorities = new Priorities(withFile, source, to);
-        systems.forEach(it -> new VrrpSystem(priorities.order(it), to).translate());
+        boolean runsScripts = scripts.stream().anyMatch(ScriptReader::hasCommands);
+        systems.forEach(it -> new VrrpSystem(priorities.order(it), to).translate(runsScripts));
         UnreadDirectives.report(parsed, to);
     }
 

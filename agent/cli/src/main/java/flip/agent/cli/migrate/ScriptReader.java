@@ -51,6 +51,7 @@ final class ScriptReader {
     private final HostFiles files;
     private final Translation to;
     private final String defaultUser;
+    private boolean hasCommands;
 
     ScriptReader(Directive file, HostFiles files, Translation to) {
         this.file = file;
@@ -78,7 +79,13 @@ final class ScriptReader {
                             + " \"/bin/sh -c '...'\" with absolute paths, and import again");
         }
         inspect(line, words);
+        hasCommands = true;
         return words;
+    }
+
+    /** Whether a command of the user has been read, for a check or as a notify script. */
+    boolean hasCommands() {
+        return hasCommands;
     }
 
     /** Like {@link #command}, for a check. Unlike keepalived, flip kills what a check leaves running. */

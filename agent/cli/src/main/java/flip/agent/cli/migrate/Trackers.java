@@ -26,6 +26,11 @@ final class Trackers {
     /** Lists the Java processes but those of flip, as the built-in check does. bin/flip writes these words. */
     private static final String OTHER_JAVA = "pgrep -ax java | grep -vF -e -Dflip.home= -e flip.agent.helper.";
 
+    /** Commands that only test whether keepalived runs. */
+    private static final Pattern KEEPALIVED_SEARCH = Pattern.compile("(?:\\S*/)?"
+            + "(?:(?:killall|pkill)(?=.* (?:-|-s +)0 )|pgrep|pidof|systemctl(?=.* (?:is-active|status) ))"
+            + "(?: +(?:-\\S+|0|is-active|status))*+ +(?:\\S*/)?keepalived(?:\\.service)?(?: +-\\S+)*+ *");
+
     private static final Pattern PORT = Pattern.compile("</dev/tcp/([\\w.]+)/(\\d+)");
     private static final int INTERFACE_INTERVAL_MILLIS = 100;
     private static final int PROCESS_INTERVAL_MILLIS = 500;
@@ -197,6 +202,10 @@ final class Trackers {
     private void trackProcess(Directive process, Weight weight) {
         String path = required(process, "process").value();
         String name = path.substring(path.lastIndexOf('/') + 1);
+        if (name.equals("keepalived")) {
+            leaveOutSearchForKeepalived(process, weight);
+            return;
+        }
         long delay = process.last("delay").map(Directive::millis).orElse(0L);
         Function<String, Long> tries =
                 key -> 1 + process.last(key).map(Directive::millis).orElse(delay) / PROCESS_INTERVAL_MILLIS;
@@ -221,6 +230,10 @@ final class Trackers {
 
     private void trackScript(Directive script, Weight weight) {
         Directive line = required(script, "script");
+        if (KEEPALIVED_SEARCH.matcher(line.value()).matches()) {
+            leaveOutSearchForKeepalived(script, weight);
+            return;
+        }
         Optional<String> user = script.last("user").flatMap(it -> it.user(1));
         Matcher process = PROCESS.matcher(line.value());
         Matcher port = PORT.matcher(line.value());
@@ -250,6 +263,16 @@ final class Trackers {
         keys.put("rise", script.last("rise").map(this::tries).orElse(1));
         keys.put("fall", script.last("fall").map(this::tries).orElse(1));
         add(keys, command, weight);
+    }
+
+    /** Such a check always passes under keepalived. Under flip it would fail on every server, so none would serve. */
+    private void leaveOutSearchForKeepalived(Directive definition, Weight weight) {
+        to.note(
+                Rank.INFO,
+                definition,
+                "it is left out, because it only tests whether keepalived runs, and flip notices a dead agent by itself"
+                        + (weight.value() == 0 ? "" : "; its weight does not count for the order in \"prefer\""));
+        definition.dismiss();
     }
 
     private int tries(Directive line) {

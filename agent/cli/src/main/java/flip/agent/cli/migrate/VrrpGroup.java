@@ -28,8 +28,8 @@ record VrrpGroup(
     static final int OWNER_PRIORITY = 255;
 
     /** Reads the groups in the file of a router. */
-    static List<VrrpGroup> readAll(String router, Directive file, HostFiles files, Translation to) {
-        return new Reader(router, file, new ScriptReader(file, files, to), new HashSet<>(), to).readAll();
+    static List<VrrpGroup> readAll(String router, Directive file, ScriptReader scripts, Translation to) {
+        return new Reader(router, file, scripts, new HashSet<>(), to).readAll();
     }
 
     VrrpGroup withPriority(int other) {

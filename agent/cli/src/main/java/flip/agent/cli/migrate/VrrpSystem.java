@@ -28,8 +28,16 @@ final class VrrpSystem {
         this.to = to;
     }
 
-    void translate() {
+    /**
+     * Adds the system to the translation.
+     *
+     * @param runsScripts whether the file runs any command of the user, in this group or in another one
+     */
+    void translate(boolean runsScripts) {
         Map<String, Map<String, Object>> data = preferred.addresses().configs();
+        if (runsScripts) {
+            data.forEach(VrrpSystem::keepPrefix);
+        }
         boolean notifies = routers.stream().anyMatch(it -> !it.calls().isEmpty());
         if (data.isEmpty() && !notifies) {
             to.note(
@@ -71,6 +79,17 @@ final class VrrpSystem {
             system.put("when_all_fail", "release");
         }
         routers.forEach(this::addDifferences);
+    }
+
+    /**
+     * A script may search the output of {@code ip address} for ADDRESS/24 or "secondary", and test the service only
+     * where it finds that. If flip held the address as /32, such a check would always pass. An IPv6 address does not
+     * keep its prefix, because a router would then announce the address's short lifetime for the whole subnet.
+     */
+    private static void keepPrefix(String address, Map<String, Object> config) {
+        if (!address.contains(":") && address.contains("/") && !address.endsWith("/32")) {
+            config.put("source", true);
+        }
     }
 
     private static Object datum(Map.Entry<String, Map<String, Object>> datum) {

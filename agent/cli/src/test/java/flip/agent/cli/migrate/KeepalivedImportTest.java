@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.common.base.Ascii;
+import com.google.common.base.Strings;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** The meaning of keepalived's directives. The expected values are those of keepalived 2.2.7. */
@@ -403,6 +405,56 @@ class KeepalivedImportTest {
     })
     void aCheckThatStopsKeepalivedNeedsAction(String script, int exitCode) throws IOException {
         assertThat(run(tracking("script " + write("check", script))).exitCode()).isEqualTo(exitCode);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "killall -0 keepalived",
+                "/usr/bin/killall  -q -s 0 keepalived",
+                "pgrep -x keepalived",
+                "pgrep -f /usr/sbin/keepalived",
+                "pkill -0 keepalived",
+                "/bin/pidof keepalived",
+                "systemctl is-active --quiet keepalived.service"
+            })
+    void aCheckThatOnlyLooksForKeepalivedIsLeftOut(String command) throws IOException {
+        Result result = run(tracking("script '" + command + "'", "interval 2", "weight 2"), "--priority=h2=100");
+
+        assertThat(result.json()).contains("group:[192.0.2.50/24]").doesNotContain("health");
+        assertOnlyInforms(result, "it only tests whether keepalived runs");
+    }
+
+    @Test
+    void aTrackedProcessThatIsKeepalivedIsLeftOut() throws IOException {
+        Result result = run(
+                "vrrp_track_process self { process /usr/sbin/keepalived\n delay 1 }\n" + base("track_process { self }"));
+
+        assertThat(result.json()).contains("192.0.2.50/24").doesNotContain("health");
+        assertOnlyInforms(result, "it only tests whether keepalived runs");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"pgrep -x keepalived-web", "pidof haproxy keepalived", "/etc/keepalived/pidof.sh"})
+    void aCheckThatLooksForMoreThanKeepalivedStays(String command) throws IOException {
+        assertThat(run(tracking("script '" + command + "'")).json()).contains("health");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        script /opt/check            |                            | {id:192.0.2.50/24,config:{source:true}}
+        script 'killall -0 haproxy'  | notify_master /opt/promote | {id:192.0.2.50/24,config:{source:true}}
+        script 'killall -0 haproxy'  |                            | 192.0.2.50/24
+        """)
+    void anIpv4AddressKeepsItsPrefixIfAScriptMayLookForIt(String check, String notify, String entry)
+            throws IOException {
+        String other = base("virtual_ipaddress {", "192.0.2.51", "192.0.2.52/32", "2001:db8::50/64", "}");
+        String withScripts = tracking(check)
+                .replace("192.0.2.50/24", "192.0.2.60/32")
+                .replace("state MASTER", "state MASTER\n" + Strings.nullToEmpty(notify));
+
+        assertThat(run(other.replace("web", "other") + withScripts).json())
+                .contains("group:[" + entry + ",192.0.2.51,192.0.2.52/32,2001:db8::50/64]");
     }
 
     @Test
