@@ -1,11 +1,15 @@
 package flip.agent.cli.migrate;
 
+import com.google.common.base.Suppliers;
+import com.google.common.collect.ImmutableListMultimap;
+import com.google.common.collect.Multimaps;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -22,6 +26,8 @@ final class Directive {
     private final Translation to;
     private final List<String> words = new ArrayList<>();
     private final List<Directive> inside = new ArrayList<>();
+    private final Supplier<ImmutableListMultimap<String, Directive>> byName =
+            Suppliers.memoize(() -> Multimaps.index(inside, Directive::name));
     private final BitSet read = new BitSet();
     private boolean dismissed;
 
@@ -38,8 +44,10 @@ final class Directive {
      */
     static Directive parse(List<Preprocessor.Line> lines, Translation to) {
         Deque<Directive> open = new ArrayDeque<>(List.of(new Directive("", 0, to)));
+        int words = 0;
         for (int i = 0; i < lines.size(); i++) {
-            parse(lines.get(i), i, open, to);
+            words += parse(lines.get(i), i, open, to);
+            Limit.WORDS.check(words, lines.get(i).place());
         }
         if (open.size() > 1) {
             to.note(
@@ -51,16 +59,19 @@ final class Directive {
         return open.getLast();
     }
 
-    private static void parse(Preprocessor.Line line, int position, Deque<Directive> open, Translation to) {
+    /** Adds a line to the open blocks, and returns the number of its words. */
+    private static int parse(Preprocessor.Line line, int position, Deque<Directive> open, Translation to) {
         boolean begun = false;
         // A password may have a lone quote, and must not appear in a note.
         String text = line.text()
                 .replaceFirst("\\bauth_pass\\s+\\S+", "auth_pass")
                 .replaceFirst("^auth_pass[^}]*", "auth_pass");
-        for (String word : Tokenizer.split(text, "{}", line.place())) {
+        List<String> words = Tokenizer.split(text, "{}", line.place());
+        for (String word : words) {
             List<Directive> siblings = open.getFirst().inside;
             boolean brace = word.equals("{") || word.equals("}");
             if (word.equals("{") && !siblings.isEmpty()) {
+                Limit.LEVELS.check(open.size(), line.place());
                 open.push(siblings.get(siblings.size() - 1));
             } else if (word.equals("}") && open.size() > 1) {
                 open.pop();
@@ -76,6 +87,7 @@ final class Directive {
             }
             begun = !brace;
         }
+        return words.size();
     }
 
     String name() {
@@ -100,7 +112,7 @@ final class Directive {
     /** Reads one word. The name has the index 0. */
     Optional<String> word(int index) {
         read.set(index);
-        return words.stream().skip(index).findFirst();
+        return index < words.size() ? Optional.of(words.get(index)) : Optional.empty();
     }
 
     /** Reads the word after the name. */
@@ -163,7 +175,20 @@ final class Directive {
 
     /** Reads the lines with that name. */
     List<Directive> all(String name) {
-        return read(inside.stream().filter(it -> it.name().equals(name)).toList());
+        return read(named(name));
+    }
+
+    /** Looks up lines in an index, because each instance searches the whole file for its global settings. */
+    private List<Directive> named(String name) {
+        return byName.get().get(name);
+    }
+
+    /** Counts the lines within those of these names, without reading them. */
+    long countItems(String... names) {
+        return Stream.of(names)
+                .flatMap(it -> named(it).stream())
+                .mapToLong(it -> it.inside.size())
+                .sum();
     }
 
     /** Reads the last line with that name. It overrides the others. */
@@ -186,9 +211,7 @@ final class Directive {
 
     /** Finds the block that defines a name, such as a vrrp_script. Only its value counts as read. */
     Optional<Directive> definition(String kind, String name) {
-        return inside.stream()
-                .filter(it -> it.name().equals(kind) && it.value().equals(name))
-                .findFirst();
+        return named(kind).stream().filter(it -> it.value().equals(name)).findFirst();
     }
 
     /** Reads all lines within those of that name. */

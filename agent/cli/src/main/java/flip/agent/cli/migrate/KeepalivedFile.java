@@ -91,6 +91,7 @@ final class KeepalivedFile {
         }
         Conntrackd.translate(expanded.lines(), files, to);
         Directive file = Directive.parse(expanded.lines(), to);
+        checkSize(file, path.toString());
         boolean isEmpty = file.all("vrrp_instance").isEmpty();
         for (Preprocessor.Line line : expanded.emptyIncludes()) {
             String problem =
@@ -115,6 +116,17 @@ final class KeepalivedFile {
                                     + ", copy them and write a relative path"));
         }
         return file;
+    }
+
+    private static void checkSize(Directive file, String path) {
+        List<Directive> instances = file.all("vrrp_instance");
+        Limit.INSTANCES.check(instances.size(), path);
+        Limit.ADDRESSES.check(countItems(instances, "virtual_ipaddress", "virtual_ipaddress_excluded"), path);
+        Limit.ROUTES.check(countItems(instances, "virtual_routes", "virtual_rules"), path);
+    }
+
+    private static long countItems(List<Directive> blocks, String... names) {
+        return blocks.stream().mapToLong(it -> it.countItems(names)).sum();
     }
 
     /** keepalived compares conditions with the host's name without its domain. */
@@ -229,7 +241,7 @@ final class KeepalivedFile {
 
     /** keepalived also takes "Name &lt;address&gt;". */
     private static String mailAddress(String written) {
-        return written.replaceFirst(".*<(.*)>.*", "$1");
+        return written.replaceFirst("^.*<([^<>]*)>.*", "$1");
     }
 
     private void timings(List<Directive> parsed) {

@@ -1,11 +1,13 @@
 package flip.agent.cli.migrate;
 
+import com.google.common.base.Splitter;
 import flip.agent.os.IoErrors;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.LineNumberReader;
+import java.io.StringReader;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +46,7 @@ final class Preprocessor {
     private final List<Line> emptyIncludes = new ArrayList<>();
     private final List<Line> absoluteIncludes = new ArrayList<>();
     private long characters;
+    private int lineCount;
 
     private Preprocessor(HostFiles files, String host) {
         this.files = files;
@@ -82,30 +85,35 @@ final class Preprocessor {
 
     private void read(Path file, int depth) {
         try {
-            Deque<String> rest = new ArrayDeque<>(
-                    files.read(file).lines().map(Tokenizer::stripComment).toList());
-            int count = rest.size();
-            while (!rest.isEmpty()) {
-                expand(new Line(file, count - rest.size() + 1, nextLine(rest)), depth);
+            LineNumberReader rest = new LineNumberReader(new StringReader(files.read(file)));
+            for (String text = rest.readLine(); text != null; text = rest.readLine()) {
+                expand(new Line(file, rest.getLineNumber(), withContinuation(text, rest)), depth);
             }
         } catch (IOException e) {
             throw new IllegalArgumentException(file + " cannot be read: " + IoErrors.reason(e), e);
         }
     }
 
-    /** Takes one line, or all lines of a definition. */
-    private static String nextLine(Deque<String> rest) {
-        StringBuilder text = new StringBuilder(rest.remove());
+    /** Returns one line, or all lines of a definition, without comments. */
+    private static String withContinuation(String first, BufferedReader rest) throws IOException {
+        StringBuilder text = new StringBuilder(Tokenizer.stripComment(first));
         boolean isDefinition = DEFINITION.matcher(text).find();
-        while (isDefinition && text.charAt(text.length() - 1) == '\\' && !rest.isEmpty()) {
+        while (isDefinition && text.charAt(text.length() - 1) == '\\') {
+            String next = rest.readLine();
+            if (next == null) {
+                break;
+            }
             text.setCharAt(text.length() - 1, '\n');
-            text.append(rest.remove());
+            text.append(Tokenizer.stripComment(next));
         }
         return text.toString();
     }
 
     private void expand(Line line, int depth) throws IOException {
         checkLimits(line, line.text(), depth);
+        if (line.text().isEmpty()) {
+            return;
+        }
         Matcher condition = CONDITION.matcher(line.text());
         Matcher definition = DEFINITION.matcher(line.text());
         if (condition.matches()) {
@@ -127,12 +135,17 @@ final class Preprocessor {
             checkLimits(line, value, depth);
             return Matcher.quoteReplacement(value);
         });
-        Matcher include = INCLUDE.matcher(text);
         if (!text.equals(line.text())) {
-            for (String part : text.lines().toList()) {
+            for (String part : Splitter.on('\n').split(text)) {
                 expand(line.withText(part), depth + 1);
             }
-        } else if (include.matches()) {
+            return;
+        }
+        Limit.LINE_LENGTH.check(text.length(), line.place());
+        // Each line has at least one word, and the lines alone could fill the heap before their words are counted.
+        Limit.WORDS.check(++lineCount, line.place());
+        Matcher include = INCLUDE.matcher(text);
+        if (include.matches()) {
             include(line, include.group(1), depth);
         } else if (text.startsWith("~")) {
             throw new IllegalArgumentException(
@@ -156,7 +169,7 @@ final class Preprocessor {
         characters += added.length() + 1;
         if (depth > MAX_DEPTH || characters > MAX_CHARACTERS) {
             throw new IllegalArgumentException(
-                    line.place() + " expands endlessly: a file or variable must not contain itself");
+                    line.place() + " expands endlessly, or beyond 4 MiB: a file or variable must not contain itself");
         }
     }
 }

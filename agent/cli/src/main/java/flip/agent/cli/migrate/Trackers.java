@@ -121,6 +121,7 @@ final class Trackers {
 
     /** Adds the checks of an instance or sync group. */
     void read(Directive block, boolean allowsWeights) {
+        Limit.TRACKERS.check(block.countItems("track_interface", "track_script", "track_process"), block.toString());
         Optional<String> primary = block.get("interface");
         Optional<Directive> untracked = block.last("dont_track_primary");
         if (untracked.isEmpty()) {

@@ -6,10 +6,15 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** Names all that was not translated. Whatever is not known to be harmless needs action. */
 final class UnreadDirectives {
-    private record Advice(String names, Rank rank, String text) {}
+    private record Advice(Pattern names, Rank rank, String text) {
+        Advice(String names, Rank rank, String text) {
+            this(Pattern.compile(names), rank, text);
+        }
+    }
 
     private static final Advice UNKNOWN =
             new Advice("", Rank.ACTION, "it is left out; look for an equivalent in docs/reference/configuration.md");
@@ -86,7 +91,7 @@ final class UnreadDirectives {
         }
         places.forEach((name, lines) -> {
             Advice advice = ADVICE.stream()
-                    .filter(it -> name.matches(it.names()))
+                    .filter(it -> it.names().matcher(name).matches())
                     .findFirst()
                     .orElse(UNKNOWN);
             to.note(advice.rank(), name + " (" + String.join(", ", lines) + ")", advice.text());

@@ -66,6 +66,7 @@ final class VippyFile {
     }
 
     private static JsonObject parse(String text) {
+        Limit.VIPPY_LENGTH.check(text.length(), "the file is too long");
         // Gson accepts a comma at the end of a list, but not at the end of an object.
         String json = TRAILING_COMMA.matcher(text).replaceAll("${kept}");
         // The parser's own report of a wrong type would quote the file, with its secret.
@@ -140,6 +141,13 @@ final class VippyFile {
         String main = leading.map(usual::get).orElse("");
         leading.ifPresent(it -> system.put("config", Map.of(INTERFACE, main)));
         JsonObject file = files.get(0);
+        if (file.has("notify")) {
+            long addresses = items(file.get("vips")).stream()
+                    .flatMap(it -> items(it).stream())
+                    .filter(JsonElement::isJsonObject)
+                    .count();
+            Limit.ANNOUNCEMENTS.check(addresses * file.get("notify").getAsJsonArray().size(), "notify");
+        }
         system.put(
                 "data",
                 items(file.get("vips")).stream()

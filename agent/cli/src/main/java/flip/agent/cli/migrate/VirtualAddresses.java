@@ -14,9 +14,9 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -29,9 +29,13 @@ final class VirtualAddresses {
 
     private final Map<String, Map<String, Object>> configs = new LinkedHashMap<>();
 
+    /** The subnet of each IPv4 address. It is parsed only once, because each route is compared with each address. */
+    private final Map<String, Subnet> subnets = new LinkedHashMap<>();
+
     /** The real interface below each link that keepalived makes for a virtual MAC. */
     private final Map<String, String> parents = new HashMap<>();
 
+    private final Set<String> addresses;
     private final Directive file;
     private final Translation to;
 
@@ -44,6 +48,9 @@ final class VirtualAddresses {
         this.file = file;
         this.to = to;
         instances.forEach(it -> readAddresses(it, usedMacs));
+        addresses =
+                configs.keySet().stream().map(VirtualAddresses::withoutPrefix).collect(ImmutableSet.toImmutableSet());
+        ipv4().keySet().forEach(id -> Subnet.parseIpv4(id).ifPresent(it -> subnets.put(id, it)));
         for (Directive instance : instances) {
             instance.items("virtual_routes").forEach(this::route);
             instance.items("virtual_rules").forEach(this::rule);
@@ -72,11 +79,12 @@ final class VirtualAddresses {
 
     /** The addresses without their prefixes. */
     Set<String> addresses() {
-        return configs.keySet().stream().map(VirtualAddresses::withoutPrefix).collect(ImmutableSet.toImmutableSet());
+        return addresses;
     }
 
     static String withoutPrefix(String address) {
-        return address.replaceFirst("/.*", "");
+        int slash = address.indexOf('/');
+        return slash < 0 ? address : address.substring(0, slash);
     }
 
     private void readAddresses(Directive instance, Set<String> usedMacs) {
@@ -221,20 +229,24 @@ final class VirtualAddresses {
 
     /** Prefers an address of the route's interface, then one beside its gateway, then one beside its destination. */
     private Optional<String> usualSource(Route route) {
-        Subnet target = route.destination();
-        Comparator<Map.Entry<String, Map<String, Object>>> fit = Comparator.comparing(
-                it -> route.device().orElse("").equals(it.getValue().get(INTERFACE)));
-        return ipv4().entrySet().stream()
-                .max(fit.thenComparing(it -> hasSubnet(
-                                it.getKey(),
-                                own -> route.gateway().filter(own::contains).isPresent()))
-                        .thenComparing(it -> hasSubnet(
-                                it.getKey(), own -> own.contains(target.address()) || target.contains(own.address()))))
-                .map(Map.Entry::getKey);
+        Optional<String> best = Optional.empty();
+        int bestFit = -1;
+        for (Map.Entry<String, Subnet> address : subnets.entrySet()) {
+            int fit = fit(route, address.getKey(), address.getValue());
+            if (fit > bestFit) {
+                best = Optional.of(address.getKey());
+                bestFit = fit;
+            }
+        }
+        return best;
     }
 
-    private static boolean hasSubnet(String address, Predicate<Subnet> test) {
-        return Subnet.parseIpv4(address).filter(test).isPresent();
+    private int fit(Route route, String address, Subnet own) {
+        Subnet target = route.destination();
+        Object device = Objects.requireNonNull(configs.get(address)).get(INTERFACE);
+        return (route.device().orElse("").equals(device) ? 4 : 0)
+                + (route.gateway().filter(own::contains).isPresent() ? 2 : 0)
+                + (own.contains(target.address()) || target.contains(own.address()) ? 1 : 0);
     }
 
     private void rule(Directive line) {
@@ -246,7 +258,8 @@ final class VirtualAddresses {
     }
 
     private static boolean hasPriority(Directive rule) {
-        return text(rule).contains("priority");
+        return rule.words().stream()
+                .anyMatch(it -> SYNONYMS.getOrDefault(it, it).equals("priority"));
     }
 
     /** keepalived counts down, so a later rule comes first. */

@@ -237,6 +237,16 @@ class ImportCommandTest {
         assertThat(said(program, text, "--unsafe")).contains(words, "no file is written");
     }
 
+    @Test
+    void aFileOfVippyBeyondALimitIsRefused() throws IOException {
+        String file = "{nodes: [a, b, c], vips: [%s], notify: [%s]}";
+        String vip = "[{ip: '192.0.2.50', interface: eth0}],";
+
+        assertThat(said("vippy", file.formatted(vip.repeat(7000), ""))).contains("at most 262,144 characters");
+        assertThat(said("vippy", file.formatted(vip.repeat(251), "'arp-cache',".repeat(200))))
+                .contains("at most 50,000 combinations");
+    }
+
     /** The output lets flip's own colors through, so the old file could use them. */
     @Test
     void noTextOfTheOldFileControlsTheTerminal() throws IOException {

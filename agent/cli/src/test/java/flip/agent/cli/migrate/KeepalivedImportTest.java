@@ -22,6 +22,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -427,8 +429,8 @@ class KeepalivedImportTest {
 
     @Test
     void aTrackedProcessThatIsKeepalivedIsLeftOut() throws IOException {
-        Result result = run(
-                "vrrp_track_process self { process /usr/sbin/keepalived\n delay 1 }\n" + base("track_process { self }"));
+        Result result = run("vrrp_track_process self { process /usr/sbin/keepalived\n delay 1 }\n"
+                + base("track_process { self }"));
 
         assertThat(result.json()).contains("192.0.2.50/24").doesNotContain("health");
         assertOnlyInforms(result, "it only tests whether keepalived runs");
@@ -573,6 +575,42 @@ class KeepalivedImportTest {
 
         assertThat(result.output()).contains(cause);
         assertThat(result.exitCode()).isOne();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        %s                       | a {                | 200000 | at most 50,000 words
+        %s                       | a b c d            | 13000  | at most 50,000 words
+        %s                       | a {                | 32     | at most 32 levels
+        virtual_ipaddress { %s } | 192.0.2.7          | 120000 | at most 50,000 words
+        virtual_ipaddress { %s } | 192.0.2.7          | 10000  | at most 10,000 addresses
+        virtual_rules { %s }     | table 7            | 1001   | at most 1,000 routes and rules
+        track_interface { %s }   | eth1               | 101    | at most 100 tracked scripts
+        } %s                     | vrrp_instance a {} | 1000   | at most 1,000 instances
+        """)
+    void aFileBeyondALimitIsRefused(String block, String line, int times, String limit) throws IOException {
+        Result result = run(base(block.formatted((line + "\n").repeat(times))));
+
+        assertThat(result.output()).contains(limit);
+        assertThat(result.exitCode()).isOne();
+    }
+
+    @Test
+    void aLineBeyondTheLimitIsRefusedUnlessItIsAComment() throws IOException {
+        assertThat(run(base("a ".repeat(2049))).output()).contains("h1.conf:7", "at most 4,096 characters in a line");
+        assertThat(run(base("# ".repeat(2049))).exitCode()).isZero();
+    }
+
+    @Test
+    void aFileAtTheLimitsIsImported() throws IOException {
+        String addresses = IntStream.range(1, 10_000)
+                .mapToObj(it -> "10.0.%d.%d\n".formatted(it / 200, 1 + it % 200))
+                .collect(Collectors.joining());
+
+        Result result = run(
+                base("virtual_ipaddress {", addresses, "}", "a {".repeat(31), "}".repeat(31)) + "\n".repeat(100_000));
+
+        assertThat(result.json()).contains("192.0.2.50/24,10.0.0.2,", "10.0.49.200]");
     }
 
     @Test
