@@ -43,10 +43,10 @@ public record HealthCheck(
     public static final int MAX_PENALTY = 1000;
 
     /** A URL. Its groups are the scheme, and the host with the path. */
-    private static final Pattern URL = Pattern.compile("([A-Za-z]+://)(?:[^\\s/?#]*@)?([^\\s?#]*)\\S*");
+    private static final Pattern URL = Pattern.compile("(?<![A-Za-z])([A-Za-z]+://)(?:[^\\s/?#]*@)?([^\\s?#]*)\\S*");
 
     /** The query of a URL that is written without a scheme, as curl allows. */
-    private static final Pattern QUERY = Pattern.compile("\\?[^\\s=]+=\\S*");
+    private static final Pattern QUERY = Pattern.compile("\\?[^\\s=?]*=\\S*");
 
     /** Makes a check without a role, a penalty, a user or options for http. */
     public HealthCheck(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class HealthCheckTest {
     @ParameterizedTest
@@ -15,5 +16,14 @@ class HealthCheckTest {
             """)
     void theNameOfACheckHasNoPassword(String written, String shown) {
         assertThat(HealthCheck.withoutSecrets(written)).isEqualTo(shown);
+    }
+
+    /** A search that began again at each character would need hours for a word of this length. */
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "?"})
+    void thePasswordIsFoundAfterTheLongestWordOfAFile(String character) {
+        String word = character.repeat(4_000_000);
+
+        assertThat(HealthCheck.withoutSecrets(word + " http://db/?password=x")).endsWith(character + " http://db/");
     }
 }

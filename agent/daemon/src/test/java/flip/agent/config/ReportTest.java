@@ -3,6 +3,7 @@ package flip.agent.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.agent.config.json.Problem;
+import flip.agent.config.json.TextFile;
 import flip.agent.config.value.SharedSecrets;
 import java.nio.file.Path;
 import java.util.List;
@@ -163,6 +164,7 @@ class ReportTest {
             "{key: 'hunter2'}",
             "{\"key\": 'hunter2', }",
             "{\"key\": \"hunter2",
+            "{\"key\": \"abc, \"keys\": [\"abc\", \"hunter2\"]}",
             "{\"key\": \"abc\"hunter2\"}",
             "{\"keys\": [\"abc\"hunter2\", \"\"hunter2\"]}",
             "{\"Secret\" : \"\\\"hunter2\"}",
@@ -173,6 +175,17 @@ class ReportTest {
             assertThat(readResult.report()).contains(" | ").doesNotContain("hunter2");
             assertThat(readResult.toString()).doesNotContain("hunter2");
         }
+    }
+
+    /** A search that began again at each key would need hours for this file. */
+    @ParameterizedTest
+    @ValueSource(strings = {"\"key\":[\"hunter2\",", "key:\"hunter2 "})
+    void theLargestFileOfUnclosedSecretsIsMasked(String part) {
+        String text = "{" + part.repeat((TextFile.MAX_BYTES - 1) / part.length());
+
+        assertThat(Fixtures.read(text, new LocalIdSource.Anyone()).report())
+                .contains(" | ", "***")
+                .doesNotContain("hunter2");
     }
 
     @Test

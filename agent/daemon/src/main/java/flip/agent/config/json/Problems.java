@@ -4,6 +4,7 @@ import static java.util.Comparator.comparing;
 
 import com.google.common.collect.ImmutableList;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 
@@ -77,6 +78,18 @@ public final class Problems {
         }
     }
 
+    /**
+     * Returns the word that was probably meant, or else a list of the known ones, as a remedy. The search compares the
+     * word with each known one, so it is skipped once the report has no room for another error.
+     *
+     * @param kind what the known words are, such as "systems"
+     */
+    public String didYouMean(String written, Collection<String> known, String kind) {
+        return hasRoomFor(Problem.Severity.ERROR)
+                ? ProblemText.didYouMean(written, known, "The " + kind + " are " + ProblemText.list(known) + ".")
+                : "";
+    }
+
     public boolean hasErrors() {
         return found.stream().anyMatch(Problem::isError);
     }
@@ -89,8 +102,12 @@ public final class Problems {
 
     private void add(
             Problem.Severity severity, SourcePosition position, String what, String remedy, boolean citesLine) {
-        if (found.size() < MAX_PROBLEMS || found.stream().noneMatch(other -> other.severity() == severity)) {
+        if (hasRoomFor(severity)) {
             found.add(source.problem(severity, position, what, remedy, citesLine));
         }
+    }
+
+    private boolean hasRoomFor(Problem.Severity severity) {
+        return found.size() < MAX_PROBLEMS || found.stream().noneMatch(other -> other.severity() == severity);
     }
 }

@@ -40,22 +40,26 @@ final class SecretMask {
         Matcher matcher = SECRET.matcher(text);
         Matcher bare = BARE.matcher(text);
         Matcher list = LIST.matcher(text);
+        // A list or a text that is never closed runs to the end of the file or line. Scanning it again for each key
+        // within it would take quadratic time.
+        int listEnd = 0;
+        int textEnd = 0;
         while (matcher.find()) {
             int start = matcher.end();
             if (list.region(start, text.length()).lookingAt()) {
-                hideAll(text, start, hidden);
+                listEnd = start < listEnd ? listEnd : hideAll(text, start, hidden);
             } else if (bare.region(start, text.length()).lookingAt()) {
                 hidden.set(start, bare.end());
-            } else {
-                hideOne(text, start, hidden);
+            } else if (start >= textEnd) {
+                textEnd = hideOne(text, start, hidden);
             }
         }
         GENERATED.matcher(text).results().forEach(key -> hidden.set(key.start(), key.end()));
         return hidden;
     }
 
-    /** Hides each text of a list. */
-    private static void hideAll(String text, int start, BitSet hidden) {
+    /** Hides each text of a list. Returns where the list ends. */
+    private static int hideAll(String text, int start, BitSet hidden) {
         int at = start;
         while (at < text.length() && text.charAt(at) != ']') {
             if (Character.isLetterOrDigit(text.charAt(at))) {
@@ -63,6 +67,7 @@ final class SecretMask {
             }
             at = hideOne(text, at, hidden) + 1;
         }
+        return at;
     }
 
     /** Hides the text that begins at this position, if one does. Returns where it ends. */

@@ -70,7 +70,7 @@ final class SyntaxError {
         } else if (sentence.startsWith("Expected ':'")) {
             return "a colon is missing before this";
         } else if (sentence.startsWith("Nesting limit")) {
-            return "this is nested too deeply";
+            return "this is nested too deeply, beyond " + JsonParser.MAX_LEVELS + " levels";
         }
         return Splitter.on('\n').splitToList(sentence).get(0);
     }

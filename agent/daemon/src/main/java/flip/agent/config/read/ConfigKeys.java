@@ -138,7 +138,7 @@ public record ConfigKeys(String of, ImmutableSortedSet<String> known, ImmutableS
                 problems.unknownKey(
                         member.position(),
                         ProblemText.quoted(key) + " is not a setting of " + of,
-                        ProblemText.didYouMean(key, known, "The valid settings are " + ProblemText.list(known) + "."));
+                        problems.didYouMean(key, known, "valid settings"));
             }
         }
     }

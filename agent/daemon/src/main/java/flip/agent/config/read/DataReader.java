@@ -193,7 +193,7 @@ final class DataReader {
             problems.error(
                     value.position(),
                     "there is no server " + ProblemText.quoted(name),
-                    ProblemText.didYouMean(name, servers, "The servers are " + ProblemText.list(servers) + "."));
+                    problems.didYouMean(name, servers, "servers"));
         } else if (!carriers.contains(name)) {
             problems.error(
                     value.position(),

@@ -219,11 +219,8 @@ final class ServersReader {
     }
 
     private String remedy(String name) {
-        return ProblemText.didYouMean(
-                name,
-                systems,
-                systems.isEmpty()
-                        ? "No system is configured in cluster.system."
-                        : "The systems are " + ProblemText.list(systems) + ".");
+        return systems.isEmpty()
+                ? "No system is configured in cluster.system."
+                : problems.didYouMean(name, systems, "systems");
     }
 }
