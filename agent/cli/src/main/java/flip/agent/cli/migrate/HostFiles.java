@@ -1,5 +1,6 @@
 package flip.agent.cli.migrate;
 
+import flip.agent.config.json.TextFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +16,15 @@ import java.util.Optional;
 interface HostFiles {
     /** Returns the text of a file. */
     String read(Path file) throws IOException;
+
+    /** Returns the text of a configuration file, as it would be without the byte order mark of an editor. */
+    default String readConfiguration(Path file) throws IOException {
+        String text = read(file);
+        if (text.contains("\0")) {
+            throw new IOException("it contains NUL bytes, as UTF-16 does; save it as UTF-8");
+        }
+        return TextFile.withoutByteOrderMark(text);
+    }
 
     /** Returns the regular files that match a pattern of glob(7), sorted. */
     List<Path> glob(Path pattern) throws IOException;

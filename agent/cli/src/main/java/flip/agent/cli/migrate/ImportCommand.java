@@ -191,7 +191,7 @@ public final class ImportCommand implements Callable<Integer> {
             if (source == Source.VIPPY) {
                 List<String> texts = new ArrayList<>();
                 for (Path path : paths) {
-                    texts.add(files.read(path));
+                    texts.add(files.readConfiguration(path));
                 }
                 VippyFile.translate(texts, translation);
             }

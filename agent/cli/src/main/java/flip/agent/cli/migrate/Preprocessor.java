@@ -85,7 +85,7 @@ final class Preprocessor {
 
     private void read(Path file, int depth) {
         try {
-            LineNumberReader rest = new LineNumberReader(new StringReader(files.read(file)));
+            LineNumberReader rest = new LineNumberReader(new StringReader(files.readConfiguration(file)));
             for (String text = rest.readLine(); text != null; text = rest.readLine()) {
                 expand(new Line(file, rest.getLineNumber(), withContinuation(text, rest)), depth);
             }

@@ -16,7 +16,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Translates a configuration of vippy. Its README writes JavaScript, so single quotes, comments and trailing commas are read, too. */
+/**
+ * Translates a configuration of vippy. Its README writes JavaScript, so single quotes, comments and trailing commas are
+ * read, too.
+ */
 final class VippyFile {
     private static final String SYSTEM = "ip";
     private static final String INTERFACE = "interface";
@@ -32,7 +35,8 @@ final class VippyFile {
 
     /** A comma before a closing brace, or else a string or a comment, in which such a comma means nothing. */
     private static final Pattern TRAILING_COMMA = Pattern.compile(
-            "(?<kept>\"(?:[^\"\\\\]|\\\\.)*+\"?|'(?:[^'\\\\]|\\\\.)*+'?|" + COMMENT + ")|,(?=(?:\\s|" + COMMENT + ")*+})",
+            "(?<kept>\"(?:[^\"\\\\]|\\\\.)*+\"?|'(?:[^'\\\\]|\\\\.)*+'?|" + COMMENT + ")|,(?=(?:\\s|" + COMMENT
+                    + ")*+})",
             Pattern.DOTALL);
 
     private VippyFile() {}
@@ -60,7 +64,8 @@ final class VippyFile {
                             + String.valueOf(Throwables.getRootCause(e).getMessage())
                                     .lines()
                                     .findFirst()
-                                    .orElse(""),
+                                    .orElse("")
+                                    .replaceFirst("^Use JsonReader.* to accept ", ""),
                     e);
         }
     }
@@ -71,6 +76,9 @@ final class VippyFile {
         String json = TRAILING_COMMA.matcher(text).replaceAll("${kept}");
         // The parser's own report of a wrong type would quote the file, with its secret.
         if (JsonParser.parseString(json) instanceof JsonObject file && file.has("vips") && file.has("nodes")) {
+            // vippy uses its default for a setting that is null, but it has none for these two.
+            file.entrySet()
+                    .removeIf(it -> it.getValue().isJsonNull() && !it.getKey().matches("vips|nodes"));
             return file;
         }
         throw new IllegalArgumentException("it lacks \"vips\" or \"nodes\"");
@@ -80,10 +88,10 @@ final class VippyFile {
         JsonElement value = file.get(key);
         switch (key) {
             case "secret", "chat" -> {} // Each file has them, so the guide says what replaces them.
-            case "version" -> to.put(key, Translation.number(key, value.getAsString()));
-            case "mature" -> to.put(key, Translation.millis(value.getAsString()));
-            case "interval" -> to.put("gossip_interval", Translation.millis(value.getAsString()));
-            case "stale" -> to.put("ping_timeout", Translation.millis(value.getAsString()));
+            case "version" -> to.put(key, Translation.number(key, digits(key, value)));
+            case "mature" -> to.put(key, Translation.millis(digits(key, value)));
+            case "interval" -> to.put("gossip_interval", Translation.millis(digits(key, value)));
+            case "stale" -> to.put("ping_timeout", Translation.millis(digits(key, value)));
             case "nodes" -> items(value).forEach(it -> to.servers().put(it.getAsString(), it.getAsString()));
             case "logging" -> to.put("log", log(value.getAsJsonObject(), to));
             case "vips", "notify" -> {} // They need the files of all nodes.
@@ -94,6 +102,15 @@ final class VippyFile {
                         "flip cannot run vippy's plugins; write \"health\" checks, a \"change\" script,"
                                 + " or a plugin in Java");
             default -> to.note(Rank.INFO, key, ALTERNATIVES.getOrDefault(key, UNDOCUMENTED));
+        }
+    }
+
+    /** Writes a number plainly, because a program that has generated the file may write 5.0 or 5E-1. */
+    private static String digits(String key, JsonElement value) {
+        try {
+            return value.getAsBigDecimal().stripTrailingZeros().toPlainString();
+        } catch (NumberFormatException e) {
+            throw new IllegalArgumentException(key + " is " + value + ", and must be a number", e);
         }
     }
 
@@ -146,7 +163,8 @@ final class VippyFile {
                     .flatMap(it -> items(it).stream())
                     .filter(JsonElement::isJsonObject)
                     .count();
-            Limit.ANNOUNCEMENTS.check(addresses * file.get("notify").getAsJsonArray().size(), "notify");
+            Limit.ANNOUNCEMENTS.check(
+                    addresses * file.get("notify").getAsJsonArray().size(), "notify");
         }
         system.put(
                 "data",

@@ -181,6 +181,32 @@ class ImportCommandTest {
     }
 
     @Test
+    void aNumberOfVippyMayBeWrittenInAnyFormOfJson() throws IOException {
+        said("vippy", "{nodes: [a, b, c], vips: [], version: 50.0, interval: 5E-01, stale: 1e1, mature: null}");
+
+        assertThat(Files.readString(result()).replace("\"", ""))
+                .contains("version: 50,", "gossip_interval: 500,", "ping_timeout: 10000,")
+                .doesNotContain("mature");
+    }
+
+    @Test
+    void aByteOrderMarkHidesNoDirective() throws IOException {
+        String file = "\ufeffvrrp_instance web {\ninterface eth0\nvirtual_ipaddress { 192.0.2.50 }\n}";
+
+        assertThat(said("keepalived", file, "a=192.0.2.1", "b=192.0.2.2", "--unsafe"))
+                .contains("is written");
+        assertThat(result()).content().contains("192.0.2.50");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"keepalived", "vippy"})
+    void aFileInUtf16IsRefusedByThatName(String program) throws IOException {
+        String misread = new String(ROUTER.getBytes(StandardCharsets.UTF_16), StandardCharsets.UTF_8);
+
+        assertThat(said(program, misread, "--unsafe")).contains("UTF-16", "no file is written");
+    }
+
+    @Test
     void eachNodeOfVippyKeepsItsInterface() throws IOException {
         String first = """
             {nodes: [a, b, c], vips: [[{ip: '192.0.2.50', interface: eth0}], [{ip: '192.0.2.51', interface: eth1}]]}
@@ -228,7 +254,10 @@ class ImportCommandTest {
         keepalived | {                         | line 1 has an extra {
         keepalived | virtual_server ::1 80 {}  | it has no vrrp_instance
         keepalived | vrrp_instance a {}        | does not identify the routers
-        vippy      | {version: x, nodes: [], vips: []} | version is "x", and must be a whole number
+        vippy      | {version: x, nodes: [], vips: []} | version is "x", and must be a number
+        vippy      | {version: 1.5, nodes: [], vips: []} | version is "1.5", and must be a whole number
+        vippy      | {stale: NaN, nodes: [], vips: []} | stale is "NaN", and must be a number
+        vippy      | {nodes: [], vips: []} {}  | documents it: malformed JSON at line 1
         vippy      | [1                        | the file is not as vippy documents it
         vippy      | {nodes: 1, vips: []}      | nodes is not as vippy documents it
         vippy      | {nodes: [], vips: [[{}]]} | lacks "interface"
