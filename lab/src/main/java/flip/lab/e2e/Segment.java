@@ -87,6 +87,13 @@ public final class Segment {
         return number;
     }
 
+    /** Makes the bridge answer ARP for an address from its cache, in the name of a host, as a switch with EVPN does. */
+    public void cacheArp(String address, Host host, String hardware) {
+        namespace.ip("link", "set", "dev", port(host.name()), "type", "bridge_slave", "neigh_suppress", "on");
+        namespace.run("bridge", "fdb", "replace", hardware, "dev", port(host.name()), "master", "static");
+        namespace.ip("neighbour", "replace", address, "lladdr", hardware, "dev", "br0", "nud", "noarp");
+    }
+
     /** The name of the bridge's end of the cable of a host. */
     static String port(String hostName) {
         return "p-" + hostName;

@@ -1,31 +1,41 @@
 package flip.agent.host;
 
-import com.google.common.collect.ImmutableSet;
-import com.google.common.collect.Sets;
 import flip.agent.config.value.WatchedAddresses;
+import flip.agent.os.IpAddress;
+import flip.agent.os.Threads;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
 import flip.systems.event.Run;
+import flip.systems.reconciler.ServedAddresses;
+import flip.systems.reconciler.ServedAddresses.Evidence;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Probes a new address before its first {@code alive} (RFC 5227, section 2.1). A mistyped address may belong to another
- * machine. An address that a server has held is never probed, because its next owner must not wait. Only on the event
- * loop.
+ * Asks whether another machine has an address before its first {@code alive} (RFC 5227, section 2.1), as
+ * {@link ServedAddresses} decides. Only on the event loop.
  */
 public final class DuplicateAddressDetector {
-    private final AddressWatch watch;
-    private final UnaryOperator<Set<DatumName>> held;
-    private final Set<DatumName> neverHeld = new TreeSet<>();
+    /** Java repeats the ping after each second, so one lost packet does not hide a machine. */
+    private static final Duration PING_TIMEOUT = Duration.ofSeconds(2);
 
-    private ImmutableSet<DatumName> configured = ImmutableSet.of();
+    private static final Logger log = LoggerFactory.getLogger(DuplicateAddressDetector.class);
+
+    private final AddressWatch watch;
+    private final ServedAddresses served;
+    private final LongSupplier clusterId;
+    private final UnaryOperator<Set<DatumName>> held;
     private Map<String, SystemSpec> systems = Map.of();
 
     /**
@@ -33,42 +43,69 @@ public final class DuplicateAddressDetector {
      *
      * @param held selects the data that a server holds
      */
-    public DuplicateAddressDetector(AddressWatch watch, UnaryOperator<Set<DatumName>> held) {
+    public DuplicateAddressDetector(
+            AddressWatch watch, ServedAddresses served, LongSupplier clusterId, UnaryOperator<Set<DatumName>> held) {
         this.watch = watch;
+        this.served = served;
+        this.clusterId = clusterId;
         this.held = held;
     }
 
     /** Takes the cluster spec that is in force now. */
     public void use(ClusterSpec inForce) {
-        ImmutableSet<DatumName> all = WatchedAddresses.yielding(inForce);
-        neverHeld.retainAll(all);
-        neverHeld.addAll(Sets.difference(all, configured));
-        configured = all;
+        served.use(inForce.configuration(), WatchedAddresses.yielding(inForce));
         systems = inForce.systems();
     }
 
     /** Stops probing the addresses that a server holds by now. */
     public void refresh() {
-        if (!neverHeld.isEmpty()) {
-            neverHeld.removeAll(held.apply(neverHeld));
+        if (!systems.isEmpty()) {
+            served.refresh(clusterId.getAsLong(), held);
         }
     }
 
     /**
      * Asks who has the address of a run. Returns false if nobody has to be asked.
      *
-     * @param answer gets the hardware address of another machine that has it, if there is one
+     * @param answer gets the hardware address of another machine that has it, if there is one, on any thread
      */
     public boolean probe(Run run, Consumer<Optional<String>> answer) {
         SystemSpec spec = systems.get(run.system());
-        if (run.verb() != Verb.ALIVE
-                || spec == null
-                || spec.isLaterStep(run.step())
-                || !neverHeld.contains(new DatumName(run.system(), run.datum()))) {
+        if (run.verb() != Verb.ALIVE || spec == null || spec.isLaterStep(run.step())) {
             return false;
         }
+        Evidence needed = served.evidenceFor(clusterId.getAsLong(), new DatumName(run.system(), run.datum()));
+        if (needed == Evidence.NONE) {
+            return false;
+        }
+        watch.probe(run.system(), run.datum(), run.configJson(), hardware -> {
+            if (hardware.isPresent() && needed == Evidence.ARP_AND_PING) {
+                Threads.reportIfFails(Threads.supplyAsync(() -> hardware.filter(it -> !isCached(run.datum(), it)))
+                        .exceptionally(noThread -> hardware)
+                        .thenAccept(answer));
+            } else {
+                answer.accept(hardware);
+            }
+        });
+        return true;
+    }
 
-        watch.probe(run.system(), run.datum(), run.configJson(), answer);
+    /** Returns whether a ping was sent, and nobody answered it. */
+    private static boolean isCached(String datum, String hardware) {
+        InetAddress address = IpAddress.ofDatum(datum).orElseThrow().inetAddress();
+        try {
+            // A ping to a link-local address may leave by the wrong interface.
+            if (address.isLinkLocalAddress() || address.isReachable((int) PING_TIMEOUT.toMillis())) {
+                return false;
+            }
+        } catch (IOException unsent) {
+            return false;
+        }
+        log.info(
+                "{} is taken although {} answers for it: this cluster has served the address before, and it answers no"
+                        + " ping, so the answer probably comes from the cache of a switch",
+                datum,
+                hardware);
         return true;
     }
 

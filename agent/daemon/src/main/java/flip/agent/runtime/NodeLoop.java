@@ -82,6 +82,7 @@ public final class NodeLoop {
     private final NoticeQueue notices;
     private final ControlMessageHandler controlMessages;
     private final SlowReleases slowReleases;
+    private final ServedAddressesFile servedAddresses;
     private final HostAdapter host;
     private final ReachabilityAdapter reachability;
     private final WitnessAdapter witness;
@@ -146,7 +147,8 @@ public final class NodeLoop {
                 services.drivers(), settings, clock, node::leaseUntil, node::isSuspended, this::submitHostEvent);
         WatchAdapter watch = new WatchAdapter(
                 services.watch(), settings, clock, node::leaseUntil, this::submitHostEvent, this::execute);
-        RunDispatcher runs = new RunDispatcher(node, input, services, drivers, watch, lease);
+        servedAddresses = new ServedAddressesFile(settings.dataDir());
+        RunDispatcher runs = new RunDispatcher(node, input, services, drivers, watch, lease, servedAddresses);
         links = new LinkProber(settings, input, endpoint, loop);
         slowReleases = new SlowReleases(settings.dataDir());
         host = new HostAdapter(settings, endpoint::address, node, input, clock, services, links, watch::holds);
@@ -291,6 +293,10 @@ public final class NodeLoop {
 
     SlowReleases slowReleases() {
         return slowReleases;
+    }
+
+    ServedAddressesFile servedAddresses() {
+        return servedAddresses;
     }
 
     NoticeQueue notices() {

@@ -11,6 +11,7 @@ import flip.systems.catalog.Verb;
 import flip.systems.event.Event;
 import flip.systems.event.Run;
 import flip.systems.event.RunOutcome;
+import flip.systems.reconciler.ServedAddresses;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
@@ -40,6 +41,8 @@ final class RunDispatcher implements NodeAdapter {
     private final DriverAdapter drivers;
     private final WatchAdapter watch;
     private final LeaseTracker lease;
+    private final ServedAddressesFile servedFile;
+    private final ServedAddresses served;
     private final DuplicateAddressDetector duplicateDetector;
     private final BooleanSupplier isUp;
 
@@ -49,14 +52,18 @@ final class RunDispatcher implements NodeAdapter {
             NodeServices services,
             DriverAdapter drivers,
             WatchAdapter watch,
-            LeaseTracker lease) {
+            LeaseTracker lease,
+            ServedAddressesFile servedFile) {
         this.loop = loop;
         this.services = services;
         this.drivers = drivers;
         this.watch = watch;
         this.lease = lease;
         this.isUp = node::isUp;
-        this.duplicateDetector = new DuplicateAddressDetector(services.watch(), node::held);
+        this.servedFile = servedFile;
+        this.served = new ServedAddresses(servedFile.memory());
+        this.duplicateDetector = new DuplicateAddressDetector(
+                services.watch(), served, () -> node.view().clusterId(), node::held);
     }
 
     @Override
@@ -67,6 +74,7 @@ final class RunDispatcher implements NodeAdapter {
     @Override
     public void timerFired() {
         duplicateDetector.refresh();
+        servedFile.update(served.memory());
     }
 
     @Override

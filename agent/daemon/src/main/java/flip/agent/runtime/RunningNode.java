@@ -210,6 +210,7 @@ public final class RunningNode implements AutoCloseable {
         endpoint.close();
         addresses.close();
         loop.slowReleases().close();
+        loop.servedAddresses().close();
         boolean done = loop.disk().close(FINAL_WRITE_TIMEOUT);
         log.debug("the last state {}", done ? "is on the disk" : "could not be written");
     }

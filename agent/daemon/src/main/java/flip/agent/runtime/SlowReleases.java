@@ -5,11 +5,9 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Maps;
 import com.google.common.primitives.Longs;
-import com.google.common.util.concurrent.Uninterruptibles;
 import flip.agent.api.Problem;
 import flip.agent.disk.DataDirException;
 import flip.agent.disk.SideFile;
-import flip.agent.os.Threads;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Step;
@@ -28,8 +26,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,14 +37,12 @@ import org.slf4j.LoggerFactory;
  * <p>Only on the event loop, except for the constructor and {@link #close}.
  */
 final class SlowReleases implements NodeAdapter, AutoCloseable {
-    private static final Duration FINAL_WRITE_TIMEOUT = Duration.ofSeconds(2);
     private static final Logger log = LoggerFactory.getLogger(SlowReleases.class);
 
     /** One line for each datum: system, datum and milliseconds, with tabs between them. */
     private final SideFile file;
 
-    private final ExecutorService writer = Threads.scheduler("flip-releases");
-    private final AtomicBoolean isWritePending = new AtomicBoolean();
+    private final SideFileWriter writer;
     private final Map<DatumName, Duration> slow = new ConcurrentSkipListMap<>();
     private final Map<Long, Run> runs = new HashMap<>();
 
@@ -63,6 +57,7 @@ final class SlowReleases implements NodeAdapter, AutoCloseable {
 
     SlowReleases(Path dataDir) {
         file = new SideFile(dataDir.resolve("slow-releases"));
+        writer = new SideFileWriter("flip-releases", file, this::text);
         try {
             file.read().ifPresent(text -> text.lines().forEach(this::load));
         } catch (DataDirException e) {
@@ -91,7 +86,7 @@ final class SlowReleases implements NodeAdapter, AutoCloseable {
         systemsWithScripts = ImmutableSet.copyOf(
                 Maps.filterValues(spec.systems(), it -> it.has(Step.SCRIPTS)).keySet());
         if (slow.entrySet().removeIf(it -> !isTooSlow(it.getKey(), it.getValue()))) {
-            scheduleWrite();
+            writer.scheduleWrite();
         }
     }
 
@@ -121,9 +116,9 @@ final class SlowReleases implements NodeAdapter, AutoCloseable {
                     log.warn("{}", warning(name, outcome.took()).line());
                 }
                 slow.put(name, outcome.took());
-                scheduleWrite();
+                writer.scheduleWrite();
             } else if (succeeded && slow.remove(name) != null) {
-                scheduleWrite();
+                writer.scheduleWrite();
             }
         }
     }
@@ -167,28 +162,14 @@ final class SlowReleases implements NodeAdapter, AutoCloseable {
         return Problem.of(ProblemCode.RELEASE_SLOW, message).withDatum(name).with("duration_ms", took.toMillis());
     }
 
-    private void scheduleWrite() {
-        if (isWritePending.compareAndSet(false, true)) {
-            writer.execute(this::write);
-        }
-    }
-
-    private void write() {
-        isWritePending.set(false);
+    private String text() {
         StringBuilder text = new StringBuilder();
         slow.forEach((name, took) -> text.append(name.system() + "\t" + name.datum() + "\t" + took.toMillis() + "\n"));
-        try {
-            file.write(text.toString());
-        } catch (DataDirException e) {
-            log.warn("{}", e.getMessage());
-        }
+        return text.toString();
     }
 
     @Override
     public void close() {
-        writer.shutdown();
-        if (!Uninterruptibles.awaitTerminationUninterruptibly(writer, FINAL_WRITE_TIMEOUT)) {
-            log.warn("{} was not written: the disk does not answer", file.path());
-        }
+        writer.close();
     }
 }

@@ -11,18 +11,21 @@ import com.google.gson.JsonParser;
 import flip.lab.e2e.ClusterFile;
 import flip.lab.e2e.Command;
 import flip.lab.e2e.Daemon;
+import flip.lab.e2e.Host;
 import flip.lab.e2e.Hosts;
 import flip.lab.e2e.Netns;
 import flip.lab.e2e.Repository;
 import flip.lab.e2e.Timings;
 import flip.lab.e2e.fixture.ClusterExtension;
 import flip.lab.e2e.fixture.NeedsNamespaces;
+import flip.lab.e2e.fixture.RivalHost;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -217,6 +220,52 @@ class StoreWitnessTest {
         fixture.crash("a");
 
         awaitOwner("b");
+    }
+
+    @Test
+    void afterAPowerCutTheStandbyServesAlthoughTheSwitchAnswersForTheFormerOwner() throws IOException {
+        cutThePowerOfBoth();
+        fixture.segment().cacheArp(FIRST, fixture.host("a"), RivalHost.hardware(fixture.host("a")));
+
+        fixture.host("b").boot();
+        start("b");
+
+        fixture.awaitTable(Map.of(FIRST, "b"));
+        fixture.awaitLogLine(Pattern.compile(".*comes from the cache of a switch.*"), "b");
+        fixture.assertNeverOnTwoSince(begin);
+    }
+
+    @Test
+    @Tag("extras")
+    void afterAPowerCutAnAddressThatWasAddedByHandStaysWhereItIs() throws IOException {
+        cutThePowerOfBoth();
+        fixture.host("a").boot();
+        fixture.host("a").namespace().ip("address", "add", FIRST + "/32", "dev", Host.INTERFACE);
+
+        fixture.host("b").boot();
+        start("b");
+
+        fixture.awaitProblem("b", "another machine has this address");
+        fixture.assertNeverOnTwoSince(begin);
+    }
+
+    private void cutThePowerOfBoth() throws IOException {
+        fixture.cluster(PAIR, List.of(FIRST), hosts -> {
+            ClusterFile file = withWitness(pair(hosts));
+            file.system(ClusterFile.SYSTEM).addProperty("retries", 0);
+            return file;
+        });
+        Path claims = share();
+        PAIR.forEach(this::start);
+        awaitReady();
+        awaitOwner("a");
+        await().atMost(TIMEOUT)
+                .until(() -> Files.exists(fixture.agents().dataDir("b").resolve("served-addresses")));
+        // The hosts die one after the other here, and the second must not win the casting vote in between.
+        Path away = Files.move(claims, claims.resolveSibling("away"));
+        fixture.crash("b");
+        fixture.crash("a");
+        Files.move(away, claims);
     }
 
     private static ClusterFile pair(Hosts hosts) {
