@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import flip.lab.e2e.Command;
+import flip.lab.e2e.Repository;
 import flip.lab.e2e.fixture.Guide;
 import flip.lab.e2e.fixture.NeedsNamespaces;
 import flip.lab.e2e.fixture.SshLogins;
@@ -91,6 +92,44 @@ class WitnessGuideTest {
         assertThat(first.run("! /usr/share/flip/scripts/witness_ssh.sh flip-1 a"))
                 .startsWith("ssh failed: ")
                 .doesNotContain("192.0.2.10");
+    }
+
+    /** Root's ssh accepts new keys without a question, so only the keys that are known can stop an impostor. */
+    @Test
+    void aHostThatAnswersWithAnotherKeyGetsNoLoginUntilTheOldKeyIsDeleted() throws IOException {
+        prepare("ssh");
+        String command = "flip witness ann@192.0.2.10";
+        String forgetOwn = "ssh-keygen -R 192.0.2.10 -f /root/.ssh/known_hosts";
+        String forgetPinned = "rm /etc/flip/witness_known_hosts";
+        first.run("ssh ann@192.0.2.10 true");
+
+        changeHostKey("ed25519");
+        assertThat(first.run("! " + command)).contains(forgetOwn).doesNotContain(forgetPinned);
+        changeHostKey("ecdsa");
+        assertThat(first.run("! " + command)).contains(forgetOwn);
+        nas.run("test ! -e ~ann/flip-witness");
+
+        first.run(forgetOwn + "; " + command + "; " + command);
+        String pinned = first.run("cat /etc/flip/witness_known_hosts");
+        nas.run("rm -r ~ann/flip-witness");
+        changeHostKey("ed25519");
+        assertThat(first.run("! " + command)).contains(forgetPinned).doesNotContain(forgetOwn);
+        // The pinned key also counts if root's own ssh has accepted the new one meanwhile, here under an alias.
+        first.run(
+                "printf '\\nHost nas\\nHostName 192.0.2.10\\nHostKeyAlias box\\n' >>/root/.ssh/config; ssh ann@nas true");
+        assertThat(first.run("! flip witness ann@nas")).contains(forgetPinned);
+        nas.run("test ! -e ~ann/flip-witness");
+        assertThat(first.run("cat /etc/flip/witness_known_hosts")).isEqualTo(pinned);
+
+        assertThat(first.run(forgetPinned + "; flip witness ann@nas")).contains("is ready as the witness");
+    }
+
+    private void changeHostKey(String type) {
+        nas.run("""
+                kill $(cat /run/sshd.pid); while [ -e /run/sshd.pid ]; do sleep 0.1; done
+                rm -f /run/host_key; ssh-keygen -q -t %s -N '' -f /run/host_key
+                /usr/sbin/sshd -h /run/host_key""".formatted(type));
+        nas.awaitSuccess("test -s /run/sshd.pid");
     }
 
     /** Both servers are behind one NAT, so they share the limit. */
@@ -200,6 +239,41 @@ class WitnessGuideTest {
 
     @Test
     void aPairFailsOverThroughSeaweedFs() throws IOException {
+        Guide guide = useABucket();
+
+        guide.follow("Start the pair");
+        assertFailover();
+        assertEitherServesAfterAShutdown();
+
+        first.run("sed -i s/SECRET_KEY/wrong/ /etc/flip/witness_s3.conf");
+        assertThat(first.run("! /usr/share/flip/scripts/witness_s3.sh flip-1 a"))
+                .contains("403 SignatureDoesNotMatch");
+    }
+
+    /** The hosts may not see the folder of that curl, so it runs from this machine, in the network of web1. */
+    @Test
+    void theCurlOfUbuntu2204SignsForAUrlWithAPort() throws IOException {
+        Path programs = Repository.root().resolve("target/old-curl/bin");
+        assumeTrue(Files.isExecutable(programs.resolve("curl")), "curl 7.81 is not installed");
+        useABucket();
+
+        String answers = Command.run(
+                "nsenter",
+                "--net",
+                "--target=" + first.pid(),
+                "env",
+                "-i",
+                "PATH=" + programs + ":/usr/bin:/bin",
+                "WITNESS_CONF=/proc/" + first.pid() + "/root/etc/flip/witness_s3.conf",
+                "sh",
+                "-c",
+                "$0 flip-1 a && $0 flip-1 b",
+                Repository.root().resolve("scripts/witness_s3.sh").toString());
+
+        assertThat(answers).isEqualTo("a\na\n");
+    }
+
+    private Guide useABucket() throws IOException {
         Optional<Path> weed = Stream.of(System.getenv("PATH").split(":", -1))
                 .map(folder -> Path.of(folder, "weed"))
                 .filter(Files::isExecutable)
@@ -219,14 +293,7 @@ class WitnessGuideTest {
         nas.awaitSuccess("curl -fsS -m 5 -X POST 192.0.2.10:8888/buckets/flip/");
         guide.follow("Use a bucket");
         first.awaitSuccess("for n in 1 2 3; do /usr/share/flip/scripts/witness_s3.sh flip-warm-up-$n a; done");
-
-        guide.follow("Start the pair");
-        assertFailover();
-        assertEitherServesAfterAShutdown();
-
-        first.run("sed -i s/SECRET_KEY/wrong/ /etc/flip/witness_s3.conf");
-        assertThat(first.run("! /usr/share/flip/scripts/witness_s3.sh flip-1 a"))
-                .contains("403 SignatureDoesNotMatch");
+        return guide;
     }
 
     @Test

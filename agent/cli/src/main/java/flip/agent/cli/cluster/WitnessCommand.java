@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +36,7 @@ import picocli.CommandLine.Spec;
         name = "witness",
         description = {
             "Prepares an ssh account on a third host as the witness.",
-            "You confirm the host's key and log in once, as with ssh-copy-id. flip then adds a key to the account that can run only its small witness script, and writes the files witness_* to /etc/flip, which the other server needs as well.",
+            "You confirm the host's key and log in once, as with ssh-copy-id. If flip or your ssh already knows the host, any other key is refused. flip then adds a key to the account that can run only its small witness script, and writes the files witness_* to /etc/flip, which the other server needs as well.",
             "An existing key and the objects in the witness are kept, so you can repeat the command after the witness's host was rebuilt. A rebuilt witness has forgotten who has the casting vote, so flip then asks for confirmation unless the two servers are in contact."
         },
         exitCodeList = {"0:The witness is prepared, and has passed a test.", "1:It could not be prepared."},
@@ -76,16 +77,7 @@ final class WitnessCommand implements Callable<Integer> {
 
     /** Where ssh connects to, after it has applied the user's own settings, such as an alias for the host. */
     private record Destination(String host, String port, String user) {
-        static Destination of(String... arguments) throws CliException {
-            List<String> command = Stream.concat(Stream.of("ssh", "-T", "-G"), Stream.of(arguments))
-                    .toList();
-            Map<String, String> settings = new HashMap<>();
-            for (String line : require(ProcessLauncher.run(command), "ssh cannot be used")
-                    .lines()
-                    .toList()) {
-                List<String> words = Splitter.on(' ').limit(2).splitToList(line);
-                settings.put(words.get(0), Iterables.getLast(words));
-            }
+        static Destination of(Map<String, String> settings) {
             return new Destination(
                     settings.getOrDefault("hostname", ""),
                     settings.getOrDefault("port", ""),
@@ -106,11 +98,13 @@ final class WitnessCommand implements Callable<Integer> {
         if (!Files.isWritable(FOLDER)) {
             throw new CliException(ExitCode.FAILED, FOLDER + " cannot be written: install flip, and run this as root");
         }
-        Destination destination = Destination.of(account);
+        Map<String, String> settings = sshSettings(account);
+        Destination destination = Destination.of(settings);
         try {
             // The operator may have added settings, such as a jump host, so the file is kept if it leads to that
             // account.
-            boolean isSame = Files.exists(CONF) && destination.equals(Destination.of("-F", CONF.toString(), "witness"));
+            boolean isSame = Files.exists(CONF)
+                    && destination.equals(Destination.of(sshSettings("-F", CONF.toString(), "witness")));
             requireNoSecondWinner(isSame);
             if (Files.notExists(KEY)) {
                 require(
@@ -118,7 +112,7 @@ final class WitnessCommand implements Callable<Integer> {
                                 "ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", "flip", "-f", KEY.toString())),
                         "no key can be made");
             }
-            install();
+            install(new WitnessHostKey(settings, KNOWN_HOSTS));
             if (!isSame) {
                 Path draft = Files.createTempFile(FOLDER, ".witness", "");
                 Files.writeString(
@@ -173,27 +167,15 @@ final class WitnessCommand implements Callable<Integer> {
     }
 
     /** Logs in with the operator's own credentials. The host's key is kept only if that works. */
-    private void install() throws CliException, IOException, InterruptedException {
+    private void install(WitnessHostKey hostKey) throws CliException, IOException, InterruptedException {
         String publicKey = require(
                         ProcessLauncher.run(List.of("ssh-keygen", "-y", "-f", KEY.toString())), KEY + " cannot be read")
                 .strip();
         String line = "restrict,command=\"cd flip-witness && sh witness_claim.sh\" " + publicKey;
-        // An empty file makes ssh ask, also for a rebuilt host, whose new key it would otherwise refuse.
-        Path hostKey = Files.createTempFile(FOLDER, ".witness", "");
-        hostKey.toFile().deleteOnExit(); // The operator may answer ssh with Ctrl-C.
-        int code = new ProcessBuilder(
-                        "ssh",
-                        "-T",
-                        "-S",
-                        "none",
-                        "-o",
-                        "UserKnownHostsFile=" + hostKey,
-                        "-o",
-                        "GlobalKnownHostsFile=/dev/null",
-                        "-o",
-                        "ConnectTimeout=10",
-                        account,
-                        INSTALL.formatted(ShellQuoting.quoted(line)))
+        List<String> command = new ArrayList<>(List.of("ssh", "-T", "-S", "none", "-oConnectTimeout=10"));
+        command.addAll(hostKey.sshOptions());
+        command.addAll(List.of(account, INSTALL.formatted(ShellQuoting.quoted(line))));
+        int code = new ProcessBuilder(command)
                 .inheritIO()
                 .redirectInput(DefaultPaths.shippedScripts()
                         .resolve("lib/witness_claim.sh")
@@ -203,9 +185,24 @@ final class WitnessCommand implements Callable<Integer> {
         if (code != 0) {
             throw new CliException(
                     ExitCode.FAILED,
-                    "the witness is not prepared, because `ssh " + account + "` has failed: see its message above");
+                    "the witness is not prepared, because `ssh " + account + "` has failed: see its message above"
+                            + hostKey.advice());
         }
-        Files.move(hostKey, KNOWN_HOSTS, StandardCopyOption.ATOMIC_MOVE);
+        hostKey.pin();
+    }
+
+    /** Returns the settings that ssh would use with these arguments. */
+    private static Map<String, String> sshSettings(String... arguments) throws CliException {
+        List<String> command = Stream.concat(Stream.of("ssh", "-T", "-G"), Stream.of(arguments))
+                .toList();
+        Map<String, String> settings = new HashMap<>();
+        for (String line : require(ProcessLauncher.run(command), "ssh cannot be used")
+                .lines()
+                .toList()) {
+            List<String> words = Splitter.on(' ').limit(2).splitToList(line);
+            settings.put(words.get(0), Iterables.getLast(words));
+        }
+        return settings;
     }
 
     private static String require(ProcessLauncher.Result result, String failure) throws CliException {
