@@ -117,6 +117,7 @@ class AnsibleTest {
 
         Command.Result purge = project.run("ansible", "flip", "-m", "apt", "-a", "name=flip state=absent purge=true");
         assertThat(purge.exitCode()).as(purge.output()).isZero();
+        onAll("test -s /etc/flip/key; rm -rf /etc/flip /etc/systemd/system/flip.service.d");
         assertFilesAsBefore();
         assertThat(onAll("nft list tables; getent group flip-elect || true; ps -o args= -C java || true"))
                 .containsOnly("");

@@ -155,6 +155,25 @@ class PackagesTest {
     }
 
     @Test
+    void aPurgeDeletesOnlyWhatFlipWrote() {
+        Command.run("cp", Packages.deb().toString(), rootOf(web1) + "/run/example.deb");
+        String own = "/etc/default/flip /etc/flip/alert_mail.conf /etc/flip/scripts/promote"
+                + " /etc/systemd/system/flip.service.d/stops.conf";
+        web1.run("""
+                dpkg -i /run/example.deb
+                flip init web1=10.0.0.1 web2=10.0.0.2 --witness ssh --address 10.0.0.50 --interface eth0
+                mkdir -p /etc/flip/scripts /var/lib/flip
+                cd /etc/flip; touch witness_key witness_key.pub witness_known_hosts witness_ssh.conf /var/lib/flip/promise
+                touch\s""" + own);
+
+        String output = web1.run("dpkg --purge flip");
+
+        assertThat(web1.run("ls -d " + own + " /etc/flip/* /var/lib/flip* 2>/dev/null | sort -u | xargs"))
+                .isEqualTo(own.replace(" /etc/flip/scripts/", " /etc/flip/scripts /etc/flip/scripts/"));
+        assertThat(output).contains("Your own files in /etc/flip stay");
+    }
+
+    @Test
     void aClusterThatIsHardenedAsDoctorSuggestsFailsOver() throws IOException {
         install(".deb", Packages::deb);
         assertThat(web1.run("flip doctor")).contains("/usr/share/flip/hardened.conf");
