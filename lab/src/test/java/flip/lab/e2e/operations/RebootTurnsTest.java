@@ -68,6 +68,25 @@ class RebootTurnsTest {
         awaitReboots(servers, 2 * servers.size());
     }
 
+    /** Without unattended-upgrades, Debian leaves no /run/reboot-required. */
+    @Test
+    void aKernelThatWasInstalledSinceTheBootAsksForOneReboot() {
+        String wouldReboot = "rm -f /run/rebooted; systemctl start flip-reboot.service; test -e /run/rebooted";
+        web1.run("""
+                mount -t tmpfs none /boot; cd /etc/systemd/system
+                sed '/^ExecStart=/d' /usr/lib/systemd/system/flip-reboot.service >flip-reboot.service
+                echo 'ExecStart=touch /run/rebooted' >>flip-reboot.service
+                systemctl daemon-reload; touch /boot/initrd.img-6.1.0-9-amd64""");
+        web1.run("! { " + wouldReboot + "; }");
+
+        // dpkg gives a file the time of its package.
+        web1.run("touch -d 2020-01-01 /boot/vmlinuz-6.1.0-10-amd64; " + wouldReboot);
+
+        // Whichever kernel the host has booted, as it may be pinned to an older one.
+        web1.run("echo btime $(($(date +%s) + 1)) >/run/stat; mount --bind /run/stat /proc/stat");
+        web1.run("! { " + wouldReboot + "; }");
+    }
+
     private void start(List<SystemdHost> servers) {
         third.run("ip link add br0 up type bridge; ip address add 10.0.0.3/24 dev br0");
         for (int port = 1; port <= 2; port++) {
@@ -87,7 +106,7 @@ class RebootTurnsTest {
             host.write("/etc/systemd/system/reboot.target", "[Unit]\nWants=boot-again.service\nStopWhenUnneeded=yes");
             host.write("/etc/systemd/system/boot-again.service", "[Service]\nExecStart=/bin/sh -e /run/reboot.sh");
             host.run("""
-                    cd /etc/systemd/system
+                    mount -t tmpfs none /boot; cd /etc/systemd/system
                     cp /usr/lib/systemd/system/flip-reboot.* .
                     systemd-analyze verify ./flip-reboot.timer
                     mkdir flip-reboot.service.d
