@@ -283,6 +283,18 @@ class GuidesTest {
         first.awaitSuccess("grep 'the provider routes 192.0.2.50 to web2' /run/flip.log");
         awaitRoutedTo("web1");
 
+        guide.follow("Let the token expire");
+        for (SystemdHost host : owners) {
+            for (String id : List.of("web1", "web2")) {
+                host.awaitSuccess("flip status --json | grep '" + id + " is deprioritized[^\"]*HTTP 401'");
+            }
+            host.run("flip status | grep 'degraded'; ! grep 'moved from' /run/flip.log");
+        }
+        awaitRoutedTo("web1");
+        guide.follow("Renew the token");
+        awaitHealthy();
+        awaitRoutedTo("web1");
+
         guide.follow("Fail over while calls fail");
         awaitRoutedTo("web2");
         assertThat(second.run("cat /run/flip.log")).contains("error: 503");
