@@ -121,7 +121,9 @@ final class KeepalivedFile {
     private static void checkSize(Directive file, String path) {
         List<Directive> instances = file.all("vrrp_instance");
         Limit.INSTANCES.check(instances.size(), path);
-        Limit.ADDRESSES.check(countItems(instances, "virtual_ipaddress", "virtual_ipaddress_excluded"), path);
+        long addresses = countItems(instances, "virtual_ipaddress", "virtual_ipaddress_excluded");
+        Limit.ADDRESSES.check(addresses, path);
+        Limit.ROUTE_SOURCES.check(addresses * countItems(instances, "virtual_routes"), path);
         Limit.ROUTES.check(countItems(instances, "virtual_routes", "virtual_rules"), path);
     }
 

@@ -14,6 +14,8 @@ enum Limit {
     ADDRESSES(10_000, "addresses"),
     INSTANCES(1000, "instances"),
     ROUTES(1000, "routes and rules"),
+    /** A route is compared with each address, to find its source. */
+    ROUTE_SOURCES(1_000_000, "combinations of an address and a route"),
     TRACKERS(100, "tracked scripts, processes and interfaces in one block"),
     VIPPY_LENGTH(256 * 1024, "characters"),
     /** Each address gets its own copy of vippy's list, and a flip.json cannot have more values. */

@@ -602,6 +602,14 @@ class KeepalivedImportTest {
     }
 
     @Test
+    void manyRoutesBesideManyAddressesAreRefused() throws IOException {
+        String addresses = "virtual_ipaddress {\n" + "192.0.2.7\n".repeat(1000) + "}";
+        String routes = "virtual_routes {\n" + "10.0.0.0/8\n".repeat(1000) + "}";
+
+        assertThat(run(base(addresses, routes)).output()).contains("at most 1,000,000 combinations");
+    }
+
+    @Test
     void aFileAtTheLimitsIsImported() throws IOException {
         String addresses = IntStream.range(1, 10_000)
                 .mapToObj(it -> "10.0.%d.%d\n".formatted(it / 200, 1 + it % 200))
