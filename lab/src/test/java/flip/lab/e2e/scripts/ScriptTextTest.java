@@ -19,7 +19,7 @@ class ScriptTextTest {
 
     @Test
     void theScriptsCanBeRunAndTheirLibraryCannot() throws IOException {
-        List<String> sourced = List.of("/lib/alert.sh", "/lib/ifconfig.sh", "/lib/witness.sh");
+        List<String> sourced = List.of("/lib/alert.sh", "/lib/conf.sh", "/lib/ifconfig.sh", "/lib/witness.sh");
         assertThat(named(".sh"))
                 .allSatisfy(file -> assertThat(Files.isExecutable(Path.of(file)))
                         .as(file)
