@@ -1,12 +1,12 @@
 package flip.systems.catalog;
 
+import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /**
  * The merged {@code config} of a datum, with the settings of an address by which the agent decides. A job has them too,
@@ -60,7 +60,8 @@ public record AddressSettings(
     public static AddressSettings ofEnvironment(Map<String, String> environment) {
         return of(environment.entrySet().stream()
                 .filter(it -> it.getKey().startsWith(VARIABLE_PREFIX))
-                .collect(Collectors.toMap(it -> it.getKey().substring(VARIABLE_PREFIX.length()), Map.Entry::getValue)));
+                .collect(ImmutableMap.toImmutableMap(
+                        it -> it.getKey().substring(VARIABLE_PREFIX.length()), Map.Entry::getValue)));
     }
 
     /** Returns a variable for each setting. */

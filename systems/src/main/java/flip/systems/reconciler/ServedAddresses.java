@@ -72,7 +72,7 @@ public final class ServedAddresses {
         configured = addresses;
         leasesAreExclusive = !(active.witness() instanceof Witness.Gateway);
         boolean missedNone = active.version() == memory.revision() || active.version() == memory.revision() + 1;
-        Set<DatumName> kept = missedNone ? Sets.intersection(memory.served(), addresses) : Set.of();
+        Set<DatumName> kept = missedNone ? Sets.intersection(memory.served(), addresses) : ImmutableSet.of();
         memory = remembering(memory.clusterId(), active.version(), kept);
     }
 
@@ -84,7 +84,7 @@ public final class ServedAddresses {
     public void refresh(long clusterId, UnaryOperator<Set<DatumName>> held) {
         boolean sawMore = !unseen.isEmpty() && unseen.removeAll(held.apply(unseen));
         if (clusterId != memory.clusterId()) {
-            memory = remembering(clusterId, memory.revision(), Set.of());
+            memory = remembering(clusterId, memory.revision(), ImmutableSet.of());
         } else if (sawMore) {
             memory = remembering(clusterId, memory.revision(), memory.served());
         }
