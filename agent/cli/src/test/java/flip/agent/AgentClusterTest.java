@@ -499,6 +499,8 @@ class AgentClusterTest {
         startAll();
         awaitHealthy("flip", "flip1", "flip2");
         assertThat(order(1, "key add --key-file " + key)).contains("can be guessed");
+        Files.writeString(key, secret + " \n");
+        assertThat(order(1, "key add --key-file " + key)).contains("ends with a space");
 
         Files.writeString(key, secret + "\n");
 

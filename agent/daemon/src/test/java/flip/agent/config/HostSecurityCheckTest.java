@@ -11,6 +11,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Settings that work, and are unsafe. */
@@ -117,5 +118,24 @@ class HostSecurityCheckTest {
 
         assertThat(read(largest)).isInstanceOf(ReadResult.Accepted.class);
         assertThat(read(largest + " ").errors()).contains("has more than 4194304 bytes");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'\uFEFF', '', begins with a byte order mark",
+        "'', ' ', ends with a space",
+        "'', '\t', ends with a space",
+        "'', '\u00A0', ends with a space",
+        "' ', '', begins with a space"
+    })
+    void aKeyFileWithAnInvisibleCharacterIsUnsafeAndKeepsItsKey(
+            String before, String after, String cause, @TempDir Path keys) throws IOException {
+        String key = before + KEY + after;
+        Path file = Files.writeString(Files.createTempFile(keys, "key", ""), key + "\r\n");
+
+        Settings settings = settings(SAFE.replace("\"key\": \"" + KEY, "\"key_file\": \"" + file));
+
+        assertThat(settings.unsafe()).singleElement().asString().contains(cause).doesNotContain(KEY);
+        assertThat(settings.keys().values()).containsExactly(key);
     }
 }

@@ -94,12 +94,22 @@ final class SecretsReader {
         return new SharedSecrets(ImmutableList.of(key));
     }
 
+    private void reportStray(Path keyFile, String what) {
+        file.problems()
+                .unsafe(
+                        file.position("key_file"),
+                        "the key in " + keyFile + " " + what + ", which makes it a different key",
+                        "Remove that character. If a running cluster already uses this key, rotate the key instead"
+                                + " (docs/guides/changes.md).");
+    }
+
     private Optional<SharedSecrets> fromFile(Path keyFile) {
         String fault = "is not a file";
         if (!Files.exists(keyFile) || Files.isRegularFile(keyFile)) {
             try {
                 String key = SharedSecrets.read(keyFile);
                 checkAccess(keyFile, "key_file", true);
+                SharedSecrets.strayCharacter(key).ifPresent(what -> reportStray(keyFile, what));
                 return Optional.of(checked(key, file.position("key_file")));
             } catch (IOException e) {
                 fault = String.valueOf(e.getMessage());

@@ -1,5 +1,6 @@
 package flip.agent.config.value;
 
+import com.google.common.base.CharMatcher;
 import com.google.common.collect.ImmutableList;
 import java.io.IOException;
 import java.io.InputStream;
@@ -98,6 +99,21 @@ public record SharedSecrets(ImmutableList<String> values) {
             return Optional.of("has fewer than " + MIN_DISTINCT_CHARACTERS + " different characters");
         }
         return key.matches("\\(.* .*\\)") ? Optional.of("is a placeholder from the documentation") : Optional.empty();
+    }
+
+    /**
+     * Names a character that an editor or a paste has probably added to a key unseen. It is never removed, because the
+     * other servers of a running cluster may use it as a part of the key.
+     */
+    public static Optional<String> strayCharacter(String key) {
+        if (key.startsWith("\uFEFF")) {
+            return Optional.of("begins with a byte order mark");
+        }
+        if (!CharMatcher.whitespace().trimLeadingFrom(key).equals(key)) {
+            return Optional.of("begins with a space or a tab");
+        }
+        return Optional.of("ends with a space or a tab")
+                .filter(it -> !CharMatcher.whitespace().trimTrailingFrom(key).equals(key));
     }
 
     @Override

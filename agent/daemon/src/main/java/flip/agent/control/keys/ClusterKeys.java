@@ -298,6 +298,9 @@ public final class ClusterKeys implements KeyService {
             throw new BadRequestException(
                     "secret", "this key " + fault.get() + ": `flip key generate` makes a good one");
         }
+        SharedSecrets.strayCharacter(secret).ifPresent(what -> {
+            throw new BadRequestException("secret", "this key " + what + ": remove that character");
+        });
         String id = KeyRing.id(secret);
         if (inForce(agreed).contains(id)) {
             return PlannedChange.of(draft, "key " + id + " is already accepted");
