@@ -1,5 +1,6 @@
 package flip.agent.script;
 
+import flip.agent.config.host.Shebang;
 import flip.agent.os.Sandbox;
 import flip.agent.os.ShellQuoting;
 import flip.agent.os.TextSanitizer;
@@ -198,6 +199,6 @@ public final class ScriptResolver {
             return new Found.Missing(
                     "everybody may write to script %s: run chmod o-w %s".formatted(file, ShellQuoting.quoted(file)));
         }
-        return new Found.Script(file);
+        return Shebang.whyLineEndsFail(file).<Found>map(Found.Missing::new).orElse(new Found.Script(file));
     }
 }

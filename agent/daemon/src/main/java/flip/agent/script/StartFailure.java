@@ -1,16 +1,14 @@
 package flip.agent.script;
 
+import flip.agent.config.host.Shebang;
 import flip.agent.os.TextSanitizer;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
 /** Reason why an existing script could not be started, in one sentence. */
 public final class StartFailure {
-    private static final int MAX_FIRST_LINE_BYTES = 256;
 
     static final String OUT_OF_PROCESSES =
             "the server is out of processes or memory: free some, or raise the limit of the agent";
@@ -36,33 +34,17 @@ public final class StartFailure {
 
     /** Returns the interpreter that is missing. The kernel then says "no such file" of the script. */
     private static Optional<String> missingInterpreter(Path script) {
-        String first = firstLine(script);
+        String first = Shebang.firstLine(script);
         if (!first.startsWith("#!")) {
             return Optional.empty();
         }
         String interpreter = first.substring(2).strip().split("\\s+", 2)[0];
-        if (first.endsWith("\r")) {
-            return Optional.of(
-                    "script %s has the line ends of Windows, so that its interpreter is not found: convert it"
-                            .formatted(script));
-        }
         if (interpreter.isEmpty() || Files.isExecutable(Path.of(interpreter))) {
             return Optional.empty();
         }
         return Optional.of(
                 "script %s asks for interpreter %s, which is not there or not executable: install it or correct the first line"
                         .formatted(script, interpreter));
-    }
-
-    private static String firstLine(Path script) {
-        try (InputStream in = Files.newInputStream(script)) {
-            String start = new String(in.readNBytes(MAX_FIRST_LINE_BYTES), StandardCharsets.ISO_8859_1);
-            int end = start.indexOf('\n');
-            return end < 0 ? start : start.substring(0, end);
-        } catch (IOException e) {
-            // The script is unreadable or gone by now. Then the kernel's own words have to do.
-            return "";
-        }
     }
 
     private static String describe(Exception problem) {

@@ -12,6 +12,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each reason not to start is one sentence: what, where, what to do. */
 class NotStartedTest {
@@ -72,6 +74,21 @@ class NotStartedTest {
                 "x",
                 ("script %s has the line ends of Windows, so that its interpreter is not found:" + " convert it")
                         .formatted(at("x")));
+    }
+
+    /** `flip validate`, `flip doctor` and `flip apply` only search for a script, and do not run it. */
+    @ParameterizedTest
+    @CsvSource({
+        "'#!/bin/sh', false",
+        "'#!/bin/bash -eu', false",
+        "'#! /usr/bin/env python3', false",
+        "'#!/usr/bin/perl -w', true"
+    })
+    void theSearchRefusesTheLineEndsOfWindowsWhereTheyCannotRun(String firstLine, boolean runs) throws IOException {
+        scripts.withText("x", "rwxr-xr-x", firstLine + "\r\nexit 0\r\n");
+
+        assertThat(scripts.runner.find("x"))
+                .isInstanceOf(runs ? ScriptResolver.Found.Script.class : ScriptResolver.Found.Missing.class);
     }
 
     @Test

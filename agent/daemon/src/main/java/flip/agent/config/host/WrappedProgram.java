@@ -103,7 +103,7 @@ public final class WrappedProgram {
             return Optional.of(missing(name));
         }
         return file.canExecute()
-                ? whyNotStartable(words, self)
+                ? Shebang.whyLineEndsFail(file.toPath()).or(() -> whyNotStartable(words, self))
                 : Optional.of(
                         "script %s is not executable: run chmod a+rx %s".formatted(name, ShellQuoting.quoted(name)));
     }

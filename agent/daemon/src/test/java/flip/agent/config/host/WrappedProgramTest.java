@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -46,5 +47,14 @@ class WrappedProgramTest {
         } else {
             assertThat(found.orElseThrow()).contains(reason);
         }
+    }
+
+    @Test
+    void aWrappedScriptWithTheLineEndsOfWindowsIsNamed(@TempDir Path folder) throws IOException {
+        Path script = Files.writeString(folder.resolve("check"), "#!/bin/sh\r\nexit 0\r\n");
+        assertThat(script.toFile().setExecutable(true)).isTrue();
+
+        assertThat(WrappedProgram.whyNotStartable(List.of("/usr/bin/env", script.toString()), Optional.empty()))
+                .hasValueSatisfying(it -> assertThat(it).contains("has the line ends of Windows"));
     }
 }
