@@ -2,6 +2,7 @@ package flip.agent.health;
 
 import flip.agent.os.Latency;
 import flip.agent.os.Threads;
+import flip.agent.script.ScriptRunner;
 import flip.systems.catalog.HealthCheck;
 import java.time.Duration;
 import java.util.Optional;
@@ -91,7 +92,7 @@ final class RunningCheck {
 
     private Load load(Optional<String> failure, long tookNanos) {
         long timeoutNanos = check.timeout().toNanos();
-        if (tookNanos >= timeoutNanos) {
+        if (tookNanos >= timeoutNanos || failure.equals(Optional.of(ScriptRunner.STILL_HANGS))) {
             return Load.TIMED_OUT;
         }
         boolean isBusy = check.kind() == HealthCheck.Kind.HTTP && BuiltInCheck.isBusyStatus(failure);

@@ -149,10 +149,11 @@ public final class ProgramRunner implements AutoCloseable {
     }
 
     private CompletableFuture<RunOutcome> start(ScriptRun run, Consumer<String> sink, CompletableFuture<?> result) {
-        CompletableFuture<RunOutcome> started = runner().run(run, sink);
+        boolean isCheck = isCheck(run.environment().getOrDefault(ScriptEnvironment.EVENT, ""));
+        CompletableFuture<RunOutcome> started = isCheck ? runner().runCheck(run, sink) : runner().run(run, sink);
         Threads.reportIfFails(
                 result.handle((outcome, fault) -> result.isCancelled() && runner().cancel(run.id(), Duration.ZERO)));
-        if (isCheck(run.environment().getOrDefault(ScriptEnvironment.EVENT, ""))) {
+        if (isCheck) {
             Threads.reportIfFails(started.thenRunAsync(() -> checkEnded(run.id()), Threads.POOL));
         }
         return started;

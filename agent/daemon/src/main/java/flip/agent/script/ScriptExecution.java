@@ -367,6 +367,15 @@ final class ScriptExecution implements Runnable {
         }
     }
 
+    /** Returns whether the script, or a process that it has started, is still there after its KILL. */
+    boolean hasSurvivors() {
+        Optional<Termination> begun;
+        synchronized (this) {
+            begun = termination;
+        }
+        return begun.filter(Termination::hasSurvivors).isPresent();
+    }
+
     private RunOutcome ended(int exitCode, String lastLine) {
         synchronized (this) {
             if (abortReason == AbortReason.NONE) {

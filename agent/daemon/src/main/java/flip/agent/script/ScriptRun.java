@@ -1,12 +1,15 @@
 package flip.agent.script;
 
 import flip.systems.catalog.RunAs;
+import flip.systems.reconciler.ScriptEnvironment;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Request to run a script.
@@ -68,5 +71,14 @@ public record ScriptRun(
             boolean releases,
             Supplier<Duration> leaseLeft) {
         this(id, script, arguments, environment, workingDirectory, timeLimit, releases, leaseLeft, Optional.empty());
+    }
+
+    /** Returns whether the other run is the same command for the same entry of the same system. */
+    boolean isRepeatedBy(ScriptRun other) {
+        return script.equals(other.script)
+                && arguments.equals(other.arguments)
+                && user.equals(other.user)
+                && Stream.of(ScriptEnvironment.SYSTEM, "FLIP_DATUM")
+                        .allMatch(name -> Objects.equals(environment.get(name), other.environment.get(name)));
     }
 }

@@ -14,8 +14,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -42,6 +44,10 @@ public final class ScriptRunner implements AutoCloseable {
     /** Most runs that may keep their threads for good. Further stuck runs also keep their places in the queue. */
     static final int MAX_STUCK = 64;
 
+    /** Why {@link #runCheck} starts nothing. */
+    public static final String STILL_HANGS =
+            "an earlier run still hangs, and has survived SIGKILL: check the disks and network mounts that it uses";
+
     private static final Duration DEFAULT_GRACE = Duration.ofSeconds(2);
     private static final Duration KILL_MARGIN = Duration.ofSeconds(1);
     private static final long WARM_UP = Long.MIN_VALUE;
@@ -53,6 +59,9 @@ public final class ScriptRunner implements AutoCloseable {
     private final HostProcesses processes;
     private final PipePool pipes;
     private final String markPrefix = Long.toHexString(new SecureRandom().nextLong());
+
+    /** Checks that have ended, but have left a process which cannot be killed. */
+    private final Queue<ScriptExecution> unkillableChecks = new ConcurrentLinkedQueue<>();
 
     // The fields below are guarded by this.
     private final Map<Long, ScriptExecution> present = new HashMap<>();
@@ -116,7 +125,29 @@ public final class ScriptRunner implements AutoCloseable {
      *     block
      */
     public CompletableFuture<RunOutcome> run(ScriptRun run, Consumer<String> sink) {
-        ScriptExecution execution = new ScriptExecution(
+        return submit(execution(run, sink));
+    }
+
+    /**
+     * Like {@link #run}, for a script that is repeated. While a process of an earlier run cannot be killed, as on a
+     * dead network mount, the run fails at once, because each further one would hang too, until the host has no
+     * processes left. This may block while it searches for processes.
+     */
+    public CompletableFuture<RunOutcome> runCheck(ScriptRun run, Consumer<String> sink) {
+        unkillableChecks.removeIf(it -> !it.hasSurvivors());
+        if (unkillableChecks.stream().anyMatch(it -> it.request().isRepeatedBy(run))) {
+            return CompletableFuture.completedFuture(new RunOutcome.NotStarted(STILL_HANGS));
+        }
+        ScriptExecution execution = execution(run, sink);
+        return submit(execution).whenComplete((outcome, failure) -> {
+            if (execution.hasSurvivors()) {
+                unkillableChecks.add(execution);
+            }
+        });
+    }
+
+    private ScriptExecution execution(ScriptRun run, Consumer<String> sink) {
+        return new ScriptExecution(
                 run,
                 sink,
                 run.id() == WARM_UP ? new ScriptResolver(List.of()) : folders,
@@ -126,6 +157,10 @@ public final class ScriptRunner implements AutoCloseable {
                 grace,
                 markPrefix + "-" + run.id(),
                 this::onStuck);
+    }
+
+    private CompletableFuture<RunOutcome> submit(ScriptExecution execution) {
+        ScriptRun run = execution.request();
         synchronized (this) {
             if (stopping) {
                 return refused("script %s is not started: the agent is stopping", run);

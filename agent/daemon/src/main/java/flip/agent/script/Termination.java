@@ -20,6 +20,9 @@ final class Termination {
     private boolean begun;
     private boolean over;
 
+    /** Whether a KILL was sent. */
+    private volatile boolean killed;
+
     /**
      * Termination of processes of which none was asked to end yet.
      *
@@ -53,6 +56,7 @@ final class Termination {
             if (over) {
                 return;
             }
+            killed = true;
             tree.kill();
         }
         Future<?> unused = threads.schedule(KILL_MARGIN, survived);
@@ -67,6 +71,11 @@ final class Termination {
             kill();
             tree.isGoneWithin(KILL_MARGIN);
         }
+    }
+
+    /** Returns whether a process is still there after its KILL. This may search the processes of the host. */
+    boolean hasSurvivors() {
+        return killed && !tree.isGoneWithin(Duration.ZERO);
     }
 
     /** Marks the run as over. No signal is sent after this. */
