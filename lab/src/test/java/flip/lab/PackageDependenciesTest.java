@@ -68,7 +68,7 @@ class PackageDependenciesTest {
             config.value      -> config.json api address
             config.read       -> config.json config.value api address
             config.rules      -> config.json config.value address
-            config.host       -> config.json config.value config.read
+            config.host       -> config.json config.value config.read address
             config.edit       -> config.json config.value config.read
             config.guarantees -> config.json config.value
             net         ->

@@ -1,5 +1,8 @@
 package flip.agent.runtime;
 
+import com.google.common.collect.Streams;
+import flip.agent.config.host.HostSubnets;
+import flip.agent.config.host.HostSubnets.Mismatch;
 import flip.agent.config.value.Settings;
 import flip.agent.driver.DriverRegistry;
 import flip.agent.dump.StepRecorder;
@@ -65,7 +68,13 @@ public record NodeServices(
         List<String> unsafe = settings.unsafe().isEmpty()
                 ? keys.unsafeForNewCluster().stream().toList()
                 : settings.unsafe();
+        Stream<String> misplaced = HostSubnets.mismatches(settings.clusterSpec(), settings.self()).stream()
+                .filter(Mismatch::isMisplaced)
+                .limit(1)
+                .map(Mismatch::sentence);
         return new FormationCheck(
-                Stream.concat(unsafe.stream(), witnessFaults.stream()).toList(), settings.lacksTiebreaker());
+                Streams.concat(unsafe.stream(), witnessFaults.stream(), misplaced)
+                        .toList(),
+                settings.lacksTiebreaker());
     }
 }

@@ -20,6 +20,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -175,22 +176,47 @@ public final class Interfaces {
         return InetAddresses.fromInteger(Ints.fromByteArray(bytes));
     }
 
-    /** An IPv4 network that an interface reaches without a gateway. */
+    /** A network that an interface reaches. */
     public record Attached(String primaryName, InetAddress network, int prefix) {}
 
     /** Returns the routes of the main table that have an interface, and no gateway. */
     public static List<Attached> attachedNetworks() throws IOException {
+        return networks(gateway -> gateway.equals("00000000"));
+    }
+
+    /** Like {@link #attachedNetworks}, but also returns the networks behind a gateway. */
+    public static List<Attached> routedNetworks() throws IOException {
+        return networks(gateway -> true);
+    }
+
+    private static List<Attached> networks(Predicate<String> hasGateway) throws IOException {
         // After a heading, the columns are: interface, destination, gateway, four others, and the mask.
         try (Stream<String> routes = Files.lines(ROUTES)) {
             return routes.skip(1)
                     .map(Interfaces::words)
-                    .filter(it -> !it.get(0).equals("*") && it.get(2).equals("00000000"))
+                    .filter(it -> !it.get(0).equals("*") && hasGateway.test(it.get(2)))
                     .map(it -> new Attached(
                             it.get(0), ipv4(it.get(1)), Integer.bitCount(Integer.parseUnsignedInt(it.get(7), 16))))
                     .toList();
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
+    }
+
+    /** Returns the IPv6 routes without a gateway, except those to one address, which each local address has. */
+    public static List<Attached> attachedNetworksOfIpv6() {
+        // The columns are the destination and the source, each with its prefix, the next hop, four others, and the
+        // interface.
+        return ProcFs.text(ROUTES_OF_IPV6)
+                .lines()
+                .map(Interfaces::words)
+                .filter(it ->
+                        it.size() > 9 && it.get(4).matches("0+") && !it.get(1).equals("80"))
+                .map(it -> new Attached(
+                        it.get(9),
+                        InetAddresses.fromIPv6BigInteger(new BigInteger(it.get(0), 16)),
+                        Integer.parseInt(it.get(1), 16)))
+                .toList();
     }
 
     /** Returns the next hops of this host's routes; none if the routes cannot be read. */

@@ -145,6 +145,7 @@ public final class DoctorCommand implements Callable<Integer> {
         }
         findings.addAll(
                 OtherInterfacesCheck.findings(WatchedAddresses.all(settings.clusterSpec(), settings.self()), agent));
+        findings.addAll(SubnetCheck.findings(settings, agent));
         findings.addAll(JobsCheck.findings(systems, agent));
         findings.addAll(new SystemsCheck(systems, settings, agent).findings());
         findings.addAll(KernelCheck.findings(systems, settings.self()));
@@ -161,6 +162,9 @@ public final class DoctorCommand implements Callable<Integer> {
         findings.addAll(new MembersCheck(settings, inForce, agent).findings());
         findings.addAll(StoreCheck.ofFile(server.config(), settings));
         findings.addAll(StoreNameCheck.OF_THIS_HOST.findings(settings));
+        StoreNameCheck.OF_THIS_HOST
+                .storeHost(settings)
+                .ifPresent(host -> findings.addAll(StoreRouteCheck.findings(systems, host)));
         agent.ifPresent(report -> findings.addAll(StoreCheck.ofAgent(report)));
         findings.addAll(AlertCheck.findings(server.config(), settings, testAlert));
         findings.addAll(GatewayCheck.findings(settings, agent));

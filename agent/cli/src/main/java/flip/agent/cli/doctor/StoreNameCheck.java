@@ -50,7 +50,7 @@ record StoreNameCheck(Path root, int dnsPort) {
 
     /** There is no finding unless the store has a name, and a name server fails with the other server. */
     List<Finding> findings(Settings settings) {
-        Optional<String> name = storeName(settings).filter(it -> !isInHostsFile(it));
+        Optional<String> name = storeHost(settings).filter(it -> !IpAddress.isLiteral(it) && !isInHostsFile(it));
         if (name.isEmpty()) {
             return List.of();
         }
@@ -109,7 +109,8 @@ record StoreNameCheck(Path root, int dnsPort) {
         }
     }
 
-    private Optional<String> storeName(Settings settings) {
+    /** Returns the name or IP of the store, if this server asks one, and its program is a shipped one. */
+    Optional<String> storeHost(Settings settings) {
         if (!(settings.clusterSpec().configuration().witness() instanceof Witness.Store store)
                 || !settings.server().voter()) {
             return Optional.empty();
@@ -118,8 +119,7 @@ record StoreNameCheck(Path root, int dnsPort) {
         String conf = Optional.ofNullable(System.getenv("WITNESS_CONF")).orElse("etc/flip/" + program + ".conf");
         return Optional.ofNullable(HOST.get(program))
                 .flatMap(pattern -> pattern.matcher(text(conf)).results().findFirst())
-                .map(it -> it.group(1))
-                .filter(it -> !IpAddress.isLiteral(it));
+                .map(it -> it.group(1));
     }
 
     private boolean isInHostsFile(String name) {

@@ -11,7 +11,10 @@ import flip.agent.cli.common.ExitCode;
 import flip.agent.cli.common.WitnessOption;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
+import flip.agent.config.ReadResult;
 import flip.agent.config.host.HostAddress;
+import flip.agent.config.host.HostSubnets;
+import flip.agent.config.host.HostSubnets.Mismatch;
 import flip.agent.config.json.Problem;
 import flip.agent.config.value.SharedSecrets;
 import flip.agent.config.value.Tiebreaker;
@@ -37,6 +40,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
@@ -210,6 +214,7 @@ public final class InitCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         out.println(target + " is written.");
         out.println(cluster.summary());
+        subnetMismatches(cluster).forEach(it -> out.println("warning: " + it.sentence()));
         out.println();
         new NextSteps(target, FlipVersion.sourceTree(), Interfaces::hasAddress)
                 .lines(cluster)
@@ -438,7 +443,26 @@ public final class InitCommand implements Callable<Integer> {
                 throw refused(fault.get());
             }
         }
+        for (Mismatch mismatch : subnetMismatches(cluster)) {
+            if (mismatch.isMisplaced()) {
+                throw refused(mismatch.sentence());
+            }
+        }
         return cluster;
+    }
+
+    /** Empty unless this host is one of the servers, because the networks of any other host mean nothing. */
+    private Set<Mismatch> subnetMismatches(NewCluster cluster) {
+        for (String id : cluster.servers().keySet()) {
+            if (cluster.hosts(id).stream().anyMatch(Interfaces::hasAddress)
+                    && ConfigurationFile.read(
+                                    cluster.toJson(SharedSecrets.random()), file, new LocalIdSource.Named(id), false)
+                            instanceof ReadResult.Accepted read) {
+                return HostSubnets.mismatches(
+                        read.settings().clusterSpec(), read.settings().self());
+            }
+        }
+        return Set.of();
     }
 
     /** The command line of the hook {@code alert}; empty if no mail is wanted. */

@@ -7,6 +7,7 @@ import flip.agent.cli.doctor.Finding.Level;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
+import flip.agent.config.value.Settings;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** This host is a. The name server at 127.0.0.1 is outside the pair, and knows only nas.example. */
@@ -94,11 +96,34 @@ class StoreNameCheckTest {
         assertThat(check("nameserver 10.0.0.2")).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "198.51.100.9/32 via 10.0.0.254, 1",
+        "'203.0.113.0/24, 198.51.100.0/24 via 10.0.0.254', 1",
+        "198.51.100.0/24 via 10.0.0.254 table 100, 0",
+        "203.0.113.0/24 via 10.0.0.254, 0"
+    })
+    void aRouteOfAnAddressThatCoversTheWitnessGetsAWarning(String routes, int warnings) throws IOException {
+        write("etc/flip/witness_ssh.conf", "HostName 198.51.100.9");
+        String text = FILE.formatted(program).replace("\"eth0\"", "\"eth0\", \"routes\": \"" + routes + "\"");
+        Settings settings = settings(text);
+        String host = new StoreNameCheck(root, 0).storeHost(settings).orElseThrow();
+
+        assertThat(StoreRouteCheck.findings(
+                        settings.clusterSpec().systems().values().asList(), host))
+                .hasSize(warnings)
+                .allMatch(it -> it.level() == Level.WARN && it.found().contains("covers the witness 198.51.100.9"));
+    }
+
+    private static Settings settings(String text) {
+        ReadResult read =
+                ConfigurationFile.read(text, Path.of("/etc/flip/flip.json"), new LocalIdSource.Named("a"), false);
+        return ((ReadResult.Accepted) read).settings();
+    }
+
     private List<Finding> check(String resolvConf) throws IOException {
         write("etc/resolv.conf", resolvConf);
-        ReadResult read = ConfigurationFile.read(
-                FILE.formatted(program), Path.of("/etc/flip/flip.json"), new LocalIdSource.Named("a"), false);
-        return new StoreNameCheck(root, nameServer.getLocalPort()).findings(((ReadResult.Accepted) read).settings());
+        return new StoreNameCheck(root, nameServer.getLocalPort()).findings(settings(FILE.formatted(program)));
     }
 
     private void write(String file, String text) throws IOException {

@@ -4,6 +4,8 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Sets;
 import flip.agent.config.host.HostAddress;
+import flip.agent.config.host.HostSubnets;
+import flip.agent.config.host.HostSubnets.Mismatch;
 import flip.agent.config.value.Settings;
 import flip.agent.config.value.WatchedAddresses;
 import flip.agent.net.ListenAddress;
@@ -72,7 +74,11 @@ public record HostValidator(
                             + " needs a different interface, set it in `servers.%s.config`")
                     .formatted(String.join(", ", interfaces), self(), self()));
         }
-        Set<String> unusable = Sets.difference(unusableAddresses(next), unusableAddresses(before));
+        Set<String> unusable = new LinkedHashSet<>(Sets.difference(unusableAddresses(next), unusableAddresses(before)));
+        HostSubnets.added(before, next, self()).stream()
+                .filter(Mismatch::isMisplaced)
+                .findFirst() // Thousands may have the same wrong interface.
+                .ifPresent(it -> unusable.add(it.sentence()));
         if (!unusable.isEmpty()) {
             return Optional.of("is refused by " + self() + ", and nothing changes: " + String.join("; ", unusable));
         }

@@ -3,6 +3,7 @@ package flip.agent.control.command;
 import com.google.common.base.Joiner;
 import flip.agent.api.ElectionReport;
 import flip.agent.config.host.HostAddress;
+import flip.agent.config.host.HostSubnets;
 import flip.agent.control.change.PlannedChange;
 import flip.agent.runtime.ClusterAccess.Agreed;
 import flip.membership.protocol.ServerId;
@@ -67,6 +68,7 @@ record Outcome(Agreed before, PlannedChange change, Handover handover, List<Move
         List<String> warnings = new ArrayList<>(change.plan().warnings());
         silent().ifPresent(warnings::add);
         warnings.addAll(HostAddress.gatewayWarnings(former, next(), self));
+        HostSubnets.added(former, next(), self).stream().findFirst().ifPresent(it -> warnings.add(it.sentence()));
         warnings.addAll(RedundancyLosses.between(former, next()));
         warnings.addAll(MoveText.restartWarnings(moves(), former, next()));
         warnings.addAll(MoveText.followerWarnings(moves(), former, next()));
