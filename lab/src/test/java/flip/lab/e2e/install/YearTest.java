@@ -334,9 +334,10 @@ class YearTest {
                 folder.resolve("app.log"));
     }
 
+    /** Leaves out the test alert that the play sends from each new server. */
     private List<String> subjects() {
         return mailServer.lines().stream()
-                .filter(it -> it.startsWith("Subject: "))
+                .filter(it -> it.startsWith("Subject: ") && !it.endsWith(": a test"))
                 .toList();
     }
 
