@@ -85,7 +85,8 @@ class ConflictTest {
         fixture.cluster(List.of("flip", "flip1", "flip2", "stranger"), List.of(address), hosts -> {
             ClusterFile file = ClusterFile.documented(hosts, Timings.TOLERANT);
             file.addresses(address).addProperty("conflict", conflict);
-            return file;
+            // Only an owner that keeps its address without a lease can come into conflict with its successor.
+            return file.policy("freeze");
         });
         fixture.agents().startAll();
         awaitOwner(address);
