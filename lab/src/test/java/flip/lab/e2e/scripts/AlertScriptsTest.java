@@ -12,6 +12,7 @@ import flip.lab.e2e.Repository;
 import flip.lab.e2e.Timings;
 import flip.lab.e2e.fixture.ClusterExtension;
 import flip.lab.e2e.fixture.NeedsNamespaces;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -49,7 +50,8 @@ class AlertScriptsTest {
     void theWebhookGetsJsonOnlySuccessCountsAndItsSecretStaysOnTheHost() {
         List<Integer> answers = List.of(204, 403, 302, 200);
         List<String> bodies = new CopyOnWriteArrayList<>();
-        HttpServer server = host().namespace().call(() -> HttpServer.create(new InetSocketAddress("127.0.0.1", 80), 0));
+        HttpServer server = host().namespace()
+                .call(() -> HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 80), 0));
         server.createContext("/SECRET", exchange -> {
             bodies.add(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
             exchange.getResponseHeaders().add("Location", "http://127.0.0.1/");
