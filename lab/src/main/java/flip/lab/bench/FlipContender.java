@@ -92,7 +92,7 @@ final class FlipContender implements Contender {
     }
 
     /** Returns the file that names the new store. */
-    private static Path makeStore(Path folder) {
+    static Path makeStore(Path folder) {
         try {
             Path claims = Files.createDirectory(folder.resolve("claims"));
             return Files.writeString(Files.createTempFile(folder, "witness", ".conf"), "directory=" + claims + "\n");

@@ -1,92 +1,196 @@
 package flip.lab.bench;
 
-import flip.lab.e2e.Agents;
-import flip.lab.e2e.ClusterFile;
-import flip.lab.e2e.Laboratory;
+import com.google.common.collect.Table;
+import com.google.common.collect.Tables;
+import flip.lab.e2e.Command;
+import flip.lab.e2e.Footprint;
+import flip.lab.e2e.Hosts;
 import flip.lab.e2e.Repository;
-import flip.lab.e2e.Timings;
+import flip.lab.measure.Keepalived;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.IntStream;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
 
-/** Measures three servers that share thousands of addresses. */
-final class ManyAddresses {
+/** Command {@code bin/bench addresses}: times what users call, in clusters with few and with many addresses. */
+@CommandLine.Command(
+        name = "bin/bench addresses",
+        sortOptions = false,
+        usageHelpWidth = 100,
+        description = {
+            "Times the start, the commands, the web UI and a failover, beside keepalived, and writes the table to"
+                    + " docs/internals/benchmarks.md. Needs root, and Debian's keepalived, curl and chromium-driver."
+        },
+        footer = "Exit codes: 0 all measured, 1 a failure, 2 wrong usage or no means to measure.")
+public final class ManyAddresses implements Callable<Integer> {
     static final String PART = "addresses";
 
-    static final String ABOUT = """
-            Three servers share the addresses, with the settings above and heartbeats of 1 s. *All up* is the time from the start
-            of the agents. It includes the question whether another machine has each address. 10 s later, one server is cut
-            off. *Failed over* is the time until the other two have all addresses.""";
+    private static final Duration SETTLE_TIME = Duration.ofSeconds(8);
+    private static final Duration IDLE_TIME = Duration.ofSeconds(5);
 
-    private static final int COUNT = 5000;
-    private static final int RUNS = 10;
-    private static final List<String> SERVERS = List.of("a", "b", "c");
-    private static final List<String> ADDRESSES = IntStream.range(0, COUNT)
-            .mapToObj(n -> "192.168." + n / 250 + "." + (n % 250 + 1))
-            .toList();
+    private static final String ABOUT = """
+            `bin/bench addresses` spreads addresses evenly over two servers with a storage witness, or over six, of which five vote.
+            Both programs have their default timings. keepalived has one instance for each server. In the rows *in groups*,
+            flip has one group for each server, as after an import. All servers share the processors of one machine, which slows the start most.
 
-    private static final Duration PAUSE = Duration.ofSeconds(10);
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+            A start or a failover is over when the last address is on a server, and a client has an answer from each of a sample of %d.
+            Memory and processor are those of one idle server, %d s after the start. The commands that read run after the crash,
+            and each time includes the start of the command. The web UI counts as painted when Chromium shows the first address.
+            Each figure is the median of %d runs.""";
+
+    @Option(names = "--servers", paramLabel = "N", split = ",", description = "From 2 to 10. Default: 2,6.")
+    private List<Integer> serverCounts = List.of(2, 6);
+
+    @Option(names = "--addresses", paramLabel = "N", split = ",", description = "Up to 10000. Default: 2,500,5000.")
+    private List<Integer> addressCounts = List.of(2, 500, 5000);
+
+    @Option(names = "--runs", paramLabel = "N", description = "Runs of each size. Default: 3.")
+    private int runs = 3;
+
+    @Option(names = "--help", usageHelp = true, description = "Shows this help.")
+    boolean help;
+
+    /** The figures by measure and size, each in the order of its first measurement. */
+    private final Table<String, String, Samples> table =
+            Tables.newCustomTable(new LinkedHashMap<>(), LinkedHashMap::new);
+
+    private record Size(int servers, int addresses) {
+        @Override
+        public String toString() {
+            return String.format(Locale.ROOT, "%,d on %d", addresses, servers);
+        }
+    }
 
     private ManyAddresses() {}
 
-    private record Seconds(double allUp, double failedOver) {}
-
-    /** Measures fresh clusters, one after the other. Returns a table. */
-    static String table() {
-        List<Seconds> runs = IntStream.range(0, RUNS)
-                .mapToObj(number -> run(Repository.root()))
-                .toList();
-        return "| %d addresses, %d runs | best | median | worst |\n| --- | --: | --: | --: |\n".formatted(COUNT, RUNS)
-                + row("all up", runs.stream().map(Seconds::allUp).sorted().toList())
-                + row(
-                        "failed over",
-                        runs.stream().map(Seconds::failedOver).sorted().toList());
+    public static void main(String[] words) {
+        System.exit(new CommandLine(new ManyAddresses()).execute(words));
     }
 
-    /** Measures one cluster of the flip in a checkout. */
-    static List<Samples> samples(String name, Path checkout) {
-        Seconds took = run(checkout);
-        return List.of(
-                new Samples(COUNT + " addresses: all up", name, "s", List.of(took.allUp())),
-                new Samples(COUNT + " addresses: failed over", name, "s", List.of(took.failedOver())));
-    }
-
-    private static String row(String what, List<Double> sorted) {
-        double median = (sorted.get((RUNS - 1) / 2) + sorted.get(RUNS / 2)) / 2;
-        return String.format(
-                Locale.ROOT, "| %s | %.1f s | %.1f s | %.1f s |%n", what, sorted.get(0), median, sorted.get(RUNS - 1));
-    }
-
-    private static Seconds run(Path checkout) {
-        try (Laboratory lab = Laboratory.open(SERVERS, ADDRESSES.subList(0, 1), Duration.ofSeconds(1));
-                Agents agents = Agents.ofCheckout(checkout, lab, file(lab))) {
-            long started = System.nanoTime();
-            agents.startAll();
-            double allUp = secondsUntilHeld(lab, SERVERS, started);
-            BenchFixture.letPass(PAUSE);
-
-            long cut = System.nanoTime();
-            lab.segment().pullCable(lab.host("a"));
-            return new Seconds(allUp, secondsUntilHeld(lab, List.of("b", "c"), cut));
+    @Override
+    public Integer call() throws IOException {
+        Optional<String> whyNot = whyNot();
+        if (whyNot.isPresent()) {
+            System.err.println("cannot measure: " + whyNot.get());
+            return 2;
         }
-    }
-
-    private static ClusterFile file(Laboratory lab) {
-        ClusterFile file = ClusterFile.bare(Timings.DOCUMENTED);
-        lab.hosts().servers().forEach(host -> file.server(host, true));
-        file.addresses(ADDRESSES.toArray(String[]::new)).addProperty("kernel_lease", true);
-        return file.driver("ip_driver").policy("stop");
-    }
-
-    private static double secondsUntilHeld(Laboratory lab, List<String> by, long since) {
-        for (String address : ADDRESSES) {
-            if (!lab.timeline().await(now -> now.holders(address).stream().anyMatch(by::contains), TIMEOUT)) {
-                throw new IllegalStateException("none of " + by + " has " + address);
+        for (int run = 0; run < runs; run++) {
+            for (int servers : serverCounts) {
+                for (int addresses : addressCounts) {
+                    Size size = new Size(servers, addresses);
+                    measureFlip(size);
+                    measureGroups(size);
+                    measureKeepalived(size);
+                }
             }
         }
-        return (System.nanoTime() - since) / 1e9;
+        Scale.write(PART, ABOUT.formatted(AddressPool.SAMPLE_SIZE, SETTLE_TIME.toSeconds(), runs), markdown());
+        return 0;
+    }
+
+    private Optional<String> whyNot() {
+        if (runs < 1
+                || serverCounts.stream().anyMatch(it -> it < 2 || it > 10)
+                || addressCounts.stream().anyMatch(it -> it < 1 || it > AddressPool.MAX_ADDRESSES)) {
+            return Optional.of("a number is out of range: see --help");
+        }
+        return Command.exists("chromedriver")
+                ? Hosts.whyNot().or(Keepalived::whyNot)
+                : Optional.of("apt-get install chromium-driver");
+    }
+
+    private void measureFlip(Size size) throws IOException {
+        try (AddressPool pool = new AddressPool(size.servers(), size.addresses());
+                PoolAgents flip = new PoolAgents(pool, Repository.root(), false)) {
+            add("first start: flip", size, pool.timeStart(flip::startAll));
+            String owner = pool.ownerOf(pool.addresses().get(0));
+            measureIdle("flip", size, () -> flip.footprint(owner));
+            InterfaceTimes before = new InterfaceTimes(pool, flip, owner, (measure, time) -> add(measure, size, time));
+            before.timeChanges();
+            before.timeImport();
+            BenchFixture.letPass(SETTLE_TIME);
+            add("crash: flip", size, pool.timeCrash(PoolAgents.TIMINGS.gossipInterval()));
+            BenchFixture.letPass(IDLE_TIME);
+            String successor = pool.ownerOf(pool.addresses().get(0));
+            new InterfaceTimes(pool, flip, successor, (measure, time) -> add(measure, size, time)).timeReads();
+        }
+    }
+
+    private void measureGroups(Size size) {
+        List<Duration> times = startAndCrash(size, Repository.root(), true);
+        add("first start: flip in groups", size, times.get(0));
+        add("crash: flip in groups", size, times.get(1));
+    }
+
+    private static List<Duration> startAndCrash(Size size, Path checkout, boolean isGrouped) {
+        try (AddressPool pool = new AddressPool(size.servers(), size.addresses());
+                PoolAgents flip = new PoolAgents(pool, checkout, isGrouped)) {
+            Duration start = pool.timeStart(flip::startAll);
+            BenchFixture.letPass(SETTLE_TIME);
+            return List.of(start, pool.timeCrash(PoolAgents.TIMINGS.gossipInterval()));
+        }
+    }
+
+    /** Measures three servers with 5,000 addresses, which run the flip of any checkout. */
+    static List<Samples> samples(String name, Path checkout) {
+        List<Duration> times = startAndCrash(new Size(3, 5000), checkout, false);
+        return List.of(
+                Samples.millis(
+                        "5,000 addresses: first start", name, times.get(0).toNanos()),
+                Samples.millis("5,000 addresses: crash", name, times.get(1).toNanos()));
+    }
+
+    private void measureKeepalived(Size size) {
+        try (AddressPool pool = new AddressPool(size.servers(), size.addresses());
+                PoolKeepalived peer = new PoolKeepalived(pool)) {
+            add("first start: keepalived", size, pool.timeStart(peer::startAll));
+            measureIdle("keepalived", size, () -> peer.footprint(pool.servers().get(0)));
+            add("crash: keepalived", size, pool.timeCrash(PoolKeepalived.HEARTBEAT));
+        }
+    }
+
+    private void measureIdle(String program, Size size, Supplier<Footprint> footprint) {
+        BenchFixture.letPass(SETTLE_TIME);
+        Duration before = footprint.get().processorTime();
+        BenchFixture.letPass(IDLE_TIME);
+        Footprint after = footprint.get();
+        double used = after.processorTime().minus(before).toMillis();
+        add("memory: " + program, size, "MB", after.residentBytes() / 1e6);
+        add("processor: " + program, size, "%", 100 * used / IDLE_TIME.toMillis());
+    }
+
+    private void add(String measure, Size size, Duration time) {
+        add(measure, size, "s", time.toNanos() / 1e9);
+    }
+
+    private void add(String measure, Size size, String unit, double value) {
+        Samples figure = new Samples(measure, size.toString(), unit, List.of(value));
+        System.err.println(size + ": " + figure);
+        table.row(measure).merge(size.toString(), figure, Samples::and);
+    }
+
+    /** The rows that differ only in the program, which follows the colon, stand together. */
+    private String markdown() {
+        List<String> sizes = List.copyOf(table.columnKeySet());
+        StringBuilder text = new StringBuilder("| addresses on servers | " + String.join(" | ", sizes) + " |\n| --- |")
+                .append(" --: |".repeat(sizes.size()))
+                .append('\n');
+        Map<String, StringBuilder> blocks = new LinkedHashMap<>();
+        table.rowMap().forEach((measure, row) -> {
+            StringBuilder block = blocks.computeIfAbsent(measure.split(":", 2)[0], it -> new StringBuilder());
+            block.append("| ").append(measure).append(" |");
+            row.values()
+                    .forEach(it -> block.append(' ').append(it.medianWithUnit()).append(" |"));
+            block.append('\n');
+        });
+        return text.append(String.join("", blocks.values())).toString();
     }
 }

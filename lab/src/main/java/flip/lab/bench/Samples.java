@@ -70,6 +70,10 @@ record Samples(String measure, String contender, String unit, List<Double> value
                 worstRatio);
     }
 
+    String medianWithUnit() {
+        return number(median()) + " " + unit;
+    }
+
     /** Short text for the progress of the bench. */
     @Override
     public String toString() {

@@ -31,8 +31,6 @@ public final class Scale {
             bin/bench scale [SERVERS]...
               measures clusters of these sizes (3 7 13 25 50) on network namespaces (as root), and writes
               them to docs/internals/benchmarks.md
-            bin/bench scale addresses
-              measures three servers with 5,000 addresses in the same way
             exit codes: 0 all measured, 1 something failed, 2 wrong usage or no means to measure
             """;
 
@@ -60,10 +58,6 @@ public final class Scale {
         if (whyNot.isPresent()) {
             System.err.println("cannot measure here: " + whyNot.get());
             return 2;
-        }
-        if (List.of(words).equals(List.of(ManyAddresses.PART))) {
-            write(ManyAddresses.PART, ManyAddresses.ABOUT, ManyAddresses.table());
-            return 0;
         }
         if (!Arrays.stream(words).allMatch(SIZE.asMatchPredicate())) {
             System.err.println("a size is a number from 3 to 199, not " + String.join(" ", words));
