@@ -70,6 +70,10 @@ delete_empty_tables() {
 
 # Removes what flip makes again by itself. The configuration and the state stay.
 clean_up() {
+    # After an update of Java, a command may have left a process behind that still writes the class archive.
+    for lock in /var/cache/flip/*.lock; do
+        [ ! -e "$lock" ] || flock -w 60 "$lock" true || echo "A process still writes to /var/cache/flip." >&2
+    done
     rm -rf /var/cache/flip /run/flip /run/flip-elect /run/flip-scripts-* /run/flip-ssh "$stopped_for_upgrade"
     delete_empty_tables
     reload_units

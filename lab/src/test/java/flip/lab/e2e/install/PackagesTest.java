@@ -142,8 +142,13 @@ class PackagesTest {
     void removingTheDebStopsTheAgentAndKeepsItsFilesAndGuardedAddresses() throws IOException {
         install(".deb", Packages::deb);
         web2.run("nft 'table inet flip_00_leases { set guarded4 { type ipv4_addr; elements = { 10.0.0.51 }; }; }'");
+        // Stands in for the process that makes the class archive, and ends only some time after the jar has gone.
+        web1.run("""
+                mkdir -p /var/cache/flip
+                systemd-run flock /var/cache/flip/slow.lock sh -c \\
+                    'while test -e /usr/lib/flip; do sleep 0.1; done; sleep 3; touch /run/archived'""");
 
-        web1.run("apt-get remove -y flip");
+        web1.run("apt-get remove -y flip; test -e /run/archived");
 
         web2.run("flip wait --owner 10.0.0.50 web2");
         assertThat(web1.run("ip -o address; nft list tables; ps -e")).doesNotContain("10.0.0.50", "flip_", "java");
