@@ -17,8 +17,8 @@ import java.util.random.RandomGenerator;
 
 /** All drivers of one host. Each holds the data of the systems that name it. */
 final class Drivers {
-    /** Names of the drivers, without that of jobs. */
-    static final ImmutableList<String> NAMES = ImmutableList.of("hold", "grip");
+    /** Names of the drivers, without that of jobs. The node treats the second as flip's own. */
+    static final ImmutableList<String> NAMES = ImmutableList.of("hold", "ip_driver");
 
     private final ImmutableMap<String, Driver> all;
 

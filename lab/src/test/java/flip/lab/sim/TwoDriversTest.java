@@ -57,11 +57,11 @@ class TwoDriversTest {
 
     @Test
     void neitherOfTwoThatHoldSomethingHasTheWill() {
-        assertThat(tellsOfALastWill(afterAKill("hold", "grip"))).isFalse();
+        assertThat(tellsOfALastWill(afterAKill("hold", "ip_driver"))).isFalse();
     }
 
     @Test
     void theDriverThatHoldsEverythingHasTheLastWill() {
-        assertThat(tellsOfALastWill(afterAKill("grip", "grip"))).isTrue();
+        assertThat(tellsOfALastWill(afterAKill("ip_driver", "ip_driver"))).isTrue();
     }
 }

@@ -50,8 +50,8 @@ import java.util.stream.Stream;
  * <p>A group may also have to wait for its system's own guard ({@link Guards}), a fence, a role check or the lock of an
  * election, and for its turn, because only a limited number of runs can be under way at once. The lease can expire
  * during such a wait, so the conditions are checked again immediately before each start. Within a group, one
- * {@code alive} follows another, and all data get their first step before any gets its second, so that no address waits
- * for a slow script.
+ * {@code alive} follows another, apart from {@link Batches}, and all data get their first step before any gets its
+ * second, so that no address waits for a slow script.
  */
 final class Acquirer {
     private final ServerId self;
@@ -66,6 +66,8 @@ final class Acquirer {
     private final Guards guards;
     private final HealthReporter healthReporter;
     private final List<Action> actions;
+
+    private final Batches batches = new Batches();
 
     /** Groups of this server that are not completely held. */
     private final Map<DataGroupName, PlacedGroup> missing = new TreeMap<>();
@@ -132,6 +134,7 @@ final class Acquirer {
     void start(Moment now, MembershipSnapshot snapshot, boolean active) {
         missing.clear();
         ready.clear();
+        batches.clear();
         check(now, snapshot, active, desiredState.plan().ours());
         missingSince.keySet().retainAll(missing.keySet());
     }
@@ -148,7 +151,7 @@ final class Acquirer {
                 active,
                 ended.stream()
                         .flatMap(name -> desiredState.plan().groupsWith(name.datum()).stream())
-                        .filter(placed -> placed.owners().contains(self))
+                        .filter(placed -> placed.owners().contains(self) && !batches.isUnderWay(placed.name()))
                         .toList());
     }
 
@@ -267,7 +270,7 @@ final class Acquirer {
     }
 
     boolean isAlive(PlacedGroup placed) {
-        return next(placed).isEmpty();
+        return !batches.isUnderWay(placed.name()) && next(placed).isEmpty();
     }
 
     /**
@@ -395,14 +398,19 @@ final class Acquirer {
     /** Returns whether the next step of the group may be acquired now. */
     private boolean isReady(PlacedGroup placed, Context context) {
         NextStep next = next(placed).orElseThrow();
-        DatumName name = next.datum().name();
         return pendingGroups.isDue(placed, context.now(), context.snapshot().leaseUntil())
                 && placed.configuredData().stream()
                         .flatMap(datum -> holdings.steps(datum.name()).stream())
                         .noneMatch(step -> blocks(step, next))
-                // After the groups were changed, the job of a former group may still run here, and a group must not get
-                // a second one.
-                && holdings.find(name, next.position())
+                && isFree(placed, next);
+    }
+
+    /** Returns whether nothing that is still held for the datum of this step is in its way. */
+    private boolean isFree(PlacedGroup placed, NextStep next) {
+        DatumName name = next.datum().name();
+        // After the groups were changed, the job of a former group may still run here, and a group must not get a
+        // second one.
+        return holdings.find(name, next.position())
                         .map(it -> it.canAcquire(next.datum()))
                         .orElse(true)
                 && !(next.datum().spec().isGroupJob(next.position())
@@ -412,9 +420,9 @@ final class Acquirer {
     }
 
     /**
-     * Returns whether this step keeps the next one from starting. A group runs one {@code alive} at a time, and none
-     * during a release. The exception is an address that was lost, which does not wait for a later step that is still
-     * starting.
+     * Returns whether this step keeps the next one from starting. A group runs one {@code alive} or batch at a time,
+     * and none during a release. The exception is an address that was lost, which does not wait for a later step that
+     * is still starting.
      */
     private static boolean blocks(Holding step, NextStep next) {
         return switch (step.state()) {
@@ -431,9 +439,33 @@ final class Acquirer {
     private void start(PlacedGroup placed, Context context) {
         if (mayStart(placed, context)) {
             NextStep next = next(placed).orElseThrow();
-            Moment leaseUntil = context.snapshot().leaseUntil();
-            long run = runs.startAlive(next.datum(), next.position(), leaseUntil.since(context.now()), actions);
-            holdings.startAlive(placed.name(), next.datum(), next.position(), run, leaseUntil);
+            start(placed, next, context);
+            if (Batches.isBatched(next.resourceAgent())) {
+                startBatch(placed, next.resourceAgent(), context);
+            }
         }
+    }
+
+    /** Starts the first step of the group's other data that lack it, up to the limit of parallel runs. */
+    private void startBatch(PlacedGroup placed, ResourceAgent driver, Context context) {
+        for (ConfiguredDatum wanted : placed.configuredData()) {
+            NextStep step = new NextStep(settings(wanted), 0);
+            if (!runs.isRoomFor(Verb.ALIVE, placed.spec(), 0)) {
+                return;
+            }
+            if (step.resourceAgent().equals(driver)
+                    && !rollbacks.hasFailedToAdd(wanted.name())
+                    && !isAlive(placed, step.datum(), 0)
+                    && isFree(placed, step)) {
+                start(placed, step, context);
+                batches.add(placed.name(), holdings.find(wanted.name(), 0).orElseThrow());
+            }
+        }
+    }
+
+    private void start(PlacedGroup placed, NextStep step, Context context) {
+        Moment leaseUntil = context.snapshot().leaseUntil();
+        long run = runs.startAlive(step.datum(), step.position(), leaseUntil.since(context.now()), actions);
+        holdings.startAlive(placed.name(), step.datum(), step.position(), run, leaseUntil);
     }
 }

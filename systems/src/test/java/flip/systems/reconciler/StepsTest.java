@@ -70,9 +70,10 @@ class StepsTest {
 
     @Test
     void allAddressesComeFirstAndTheGroupHasOneJob() {
-        acquire();
+        install(1, "a", "1", "2");
 
-        assertThat(runs(stage.acquires("1 DRIVER"))).containsExactly("alive 2 DRIVER");
+        assertThat(runs(stage.reconcile())).containsExactly("alive 1 DRIVER", "alive 2 DRIVER");
+        assertThat(runs(stage.acquires("1 DRIVER"))).isEmpty();
         assertThat(runs(stage.acquires("2 DRIVER"))).containsExactly("alive 1 SCRIPTS");
         assertThat(runs(stage.acquires("1 SCRIPTS"))).containsExactly("alive 2 SCRIPTS");
         assertThat(runs(stage.acquires("2 SCRIPTS"))).containsExactly("alive 1 JOB");
