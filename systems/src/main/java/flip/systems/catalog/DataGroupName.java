@@ -1,9 +1,5 @@
 package flip.systems.catalog;
 
-import static java.util.Comparator.comparing;
-
-import java.util.Comparator;
-
 /**
  * System and name of a data group.
  *
@@ -11,12 +7,10 @@ import java.util.Comparator;
  * @param group name of the group, unique within its system
  */
 public record DataGroupName(String system, String group) implements Comparable<DataGroupName> {
-    private static final Comparator<DataGroupName> ORDER =
-            comparing(DataGroupName::system).thenComparing(DataGroupName::group);
-
+    /** Written out, because a chain of comparators is several times slower, and each reconciliation sorts by this. */
     @Override
     public int compareTo(DataGroupName other) {
-        return ORDER.compare(this, other);
+        return system.equals(other.system) ? group.compareTo(other.group) : system.compareTo(other.system);
     }
 
     @Override

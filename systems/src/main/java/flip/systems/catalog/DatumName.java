@@ -1,9 +1,5 @@
 package flip.systems.catalog;
 
-import static java.util.Comparator.comparing;
-
-import java.util.Comparator;
-
 /**
  * System and id of a datum.
  *
@@ -11,12 +7,10 @@ import java.util.Comparator;
  * @param datum id of the datum, unique within its system
  */
 public record DatumName(String system, String datum) implements Comparable<DatumName> {
-    private static final Comparator<DatumName> ORDER =
-            comparing(DatumName::system).thenComparing(DatumName::datum);
-
+    /** Written out, because a chain of comparators is several times slower, and each reconciliation sorts by this. */
     @Override
     public int compareTo(DatumName other) {
-        return ORDER.compare(this, other);
+        return system.equals(other.system) ? datum.compareTo(other.datum) : system.compareTo(other.system);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package flip.systems.placement;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Lists;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.DataGroup;
@@ -24,7 +25,9 @@ public record PlacedGroup(String configurationText, SystemSpec spec, DataGroup g
     }
 
     public ImmutableList<ConfiguredDatum> configuredData() {
-        return group.data().stream().map(this::configured).collect(ImmutableList.toImmutableList());
+        return group.data().size() == 1
+                ? ImmutableList.of(configured(group.data().get(0)))
+                : ImmutableList.copyOf(Lists.transform(group.data(), this::configured));
     }
 
     /** Finds a datum of this group by its id. */

@@ -187,9 +187,13 @@ public final class Plan {
 
     /** Finds the group of a datum. */
     public Optional<PlacedGroup> find(DatumName name) {
-        return byDatum.get(name.datum()).stream()
-                .filter(placed -> placed.spec().name().equals(name.system()))
-                .findFirst();
+        // No stream, because this runs several times for each datum of each full reconciliation.
+        for (PlacedGroup placed : byDatum.get(name.datum())) {
+            if (placed.spec().name().equals(name.system())) {
+                return Optional.of(placed);
+            }
+        }
+        return Optional.empty();
     }
 
     /** Finds a datum as this plan's configuration has it. */

@@ -158,12 +158,13 @@ final class Acquirer {
     private void check(Moment now, MembershipSnapshot snapshot, boolean active, List<PlacedGroup> concerned) {
         for (PlacedGroup placed : concerned) {
             ready.remove(placed.name());
-            if (isAlive(placed)) {
+            boolean lacksRequired = nextRequired(placed).isPresent();
+            if (!lacksRequired && isAlive(placed)) {
                 missing.remove(placed.name());
             } else {
                 missing.put(placed.name(), placed);
             }
-            if (nextRequired(placed).isEmpty()) {
+            if (!lacksRequired) {
                 missingSince.remove(placed.name());
             } else {
                 missingSince.putIfAbsent(placed.name(), now);
