@@ -156,6 +156,28 @@ class SimWitnessTest {
         assertThat(races).isPositive();
     }
 
+    @ParameterizedTest
+    @CsvSource({"stop, 250, 400", "crash, 500, 650"})
+    void aServerThatBootsAloneAsksEarlyOnlyIfItsPeerHasLeft(String end, long minMillis, long maxMillis) {
+        SimFixture pair = pair("x");
+        if (end.equals("stop")) {
+            stop(pair, "b");
+            stop(pair, "a");
+        } else {
+            List.of("a", "b").forEach(it -> pair.host(it).crash());
+        }
+        SimHost booting = pair.host("a");
+        Duration bootedAt = pair.cluster().elapsed();
+
+        pair.cluster().turnOn(booting.id());
+        pair.until(() -> booting.status()
+                .flatMap(NodeStatus::witness)
+                .flatMap(WitnessStatus::winner)
+                .isPresent());
+
+        assertThat(pair.cluster().elapsed().minus(bootedAt).toMillis()).isBetween(minMillis, maxMillis);
+    }
+
     @Test
     void aWinnerWithANewDiskCountsForNoQuorum() {
         SimFixture pair = pair("x");

@@ -32,6 +32,9 @@ final class StoreProtocol implements WitnessProtocol {
     /** Longest wait of a shutdown for its handoff. With a last request, that is within the agent's own limit. */
     private static final Duration MAX_STOP_DELAY = Duration.ofSeconds(45);
 
+    /** Time in which a peer that has left would answer the first ping, if it were running again. */
+    private static final Duration ABSENT_PEER_DELAY = Duration.ofMillis(250);
+
     private enum Phase {
         /** There is no reason to claim. */
         IDLE,
@@ -104,7 +107,7 @@ final class StoreProtocol implements WitnessProtocol {
         if (!mayClaim()) {
             return Moment.FOREVER;
         }
-        return pair.peer().isSilentSinceLastWill() || pair.peer().isDiskFailing()
+        return pair.peer().isSilentSinceLastWill() || pair.peer().isDiskFailing() || isBootingAlone()
                 ? Moment.NEVER
                 : pair.silentSince().plus(self.pingTimeout().multipliedBy(3).dividedBy(8));
     }
@@ -145,7 +148,19 @@ final class StoreProtocol implements WitnessProtocol {
         if (pair.isWorseThanPeer()) {
             return afterStandby;
         }
+        if (isBootingAlone()) {
+            return Comparators.min(ABSENT_PEER_DELAY, lease.dividedBy(2));
+        }
         return pair.ownership() == Ownership.NONE ? lease : lease.dividedBy(2);
+    }
+
+    /**
+     * Returns whether the peer was away when this agent last ran, and has not answered since its start. The peer then
+     * has no data for whose sake it should come first.
+     */
+    private boolean isBootingAlone() {
+        Peer peer = pair.peer();
+        return peer.reachedAt().equals(Moment.NEVER) && !self.knownView().isUp(peer.id());
     }
 
     /**
