@@ -85,6 +85,9 @@ final class Driver implements ResidentProgram {
     /** Why the present process cannot make the firewall rules for that; empty if it can. */
     private String trackingFailure = "";
 
+    /** Whether the present process has yet to say whether it could make those rules. */
+    private boolean awaitsTracking;
+
     private boolean closed;
     private boolean outputClosed;
     private Consumer<Event> node = event -> {};
@@ -113,10 +116,25 @@ final class Driver implements ResidentProgram {
     /** Sets the receiver of this driver's events. */
     void setListener(Consumer<Event> listener) {
         node = listener;
-        if (ready) {
+        reportStarted();
+        will.setListener(listener);
+    }
+
+    /**
+     * Tells the node that this server may ask for data. Without the rules for {@code linger}, it would answer the
+     * connections of the former owner with a reset, so it waits until they exist or have failed.
+     */
+    private void reportStarted() {
+        if (ready && !awaitsTracking) {
             node.accept(new Event.DriverStarted(name));
         }
-        will.setListener(listener);
+    }
+
+    private void trackingSettled() {
+        if (awaitsTracking) {
+            awaitsTracking = false;
+            reportStarted();
+        }
     }
 
     DriverLastWill will() {
@@ -138,9 +156,19 @@ final class Driver implements ResidentProgram {
     /** Tells this process, and each later one, whether to be prepared for lingering. */
     void setTracking(boolean tracks) {
         if (tracks != tracksConnections && ready && offersLinger) {
-            sendLine(tracks ? "track on" : "track off");
+            sendTracking(tracks);
         }
         tracksConnections = tracks;
+    }
+
+    private void sendTracking(boolean tracks) {
+        sendLine(tracks ? "track on" : "track off");
+        trackingFailure = "";
+        if (tracks) {
+            awaitsTracking = true;
+        } else {
+            trackingSettled();
+        }
     }
 
     /** Returns why this driver cannot linger, although a system asks for it. */
@@ -269,6 +297,7 @@ final class Driver implements ResidentProgram {
         offersSuspend = offers.contains(SUSPEND);
         offersLinger = offers.contains(Verb.LINGER.word());
         trackingFailure = "";
+        awaitsTracking = false;
         offersKernelLease = offers.contains("kernel_lease=nftables");
         askForClock(ReplyDeadline.prompt(replyTimeout, false, nowNanos), nowNanos);
     }
@@ -308,10 +337,10 @@ final class Driver implements ResidentProgram {
             directives.add(new Directive.Ready());
             guardLine.ifPresent(this::sendLine);
             if (tracksConnections && offersLinger) {
-                sendLine("track on");
+                sendTracking(true);
             }
             leases.all(now).forEach(this::sendLine); // A renewal comes before the alive that needs it.
-            node.accept(new Event.DriverStarted(name));
+            reportStarted();
             will.onReady();
         }
     }
@@ -349,6 +378,7 @@ final class Driver implements ResidentProgram {
         }
         if (message instanceof DriverMessage.Tracking tracking) {
             trackingFailure = DriverMessage.shown(tracking.failure());
+            trackingSettled();
             return true;
         }
         if (message instanceof DriverMessage.Failed failed) {

@@ -21,8 +21,10 @@ import flip.systems.health.InterfaceWait;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -48,7 +50,7 @@ final class HostAdapter implements NodeAdapter, AutoCloseable {
     /** A network manager removes the addresses of an interface one after the other. */
     private static final Duration SCAN_DELAY = Duration.ofMillis(50);
 
-    /** Longest time for which a removed address waits for the scan of its interface. */
+    /** Longest time for which a removed address, or the start of a driver, waits for a scan. */
     private static final Duration SCAN_TIMEOUT = Duration.ofMillis(500);
 
     private final Node node;
@@ -73,6 +75,9 @@ final class HostAdapter implements NodeAdapter, AutoCloseable {
     private final List<Event.Removed> removals = new ArrayList<>();
 
     private boolean isScanning;
+
+    /** Drivers whose start waits for a scan before the node hears of it. Only on the event loop. */
+    private final Set<String> unscannedStarts = new HashSet<>();
 
     /** Defects of the last scan. Only on the event loop. */
     private List<HostFacts.Defect> defects = List.of();
@@ -148,7 +153,8 @@ final class HostAdapter implements NodeAdapter, AutoCloseable {
 
     @Override
     public void stepped(Event event) {
-        if (event instanceof Event.DriverEnded) {
+        if (event instanceof Event.DriverEnded ended) {
+            unscannedStarts.remove(ended.driver());
             monitor.resetBackoff();
         } else if (event instanceof Event.DriverReady) {
             monitor.scanSoon();
@@ -185,9 +191,31 @@ final class HostAdapter implements NodeAdapter, AutoCloseable {
                 removals.add(removal);
                 scanForRemovals();
             });
+        } else if (event instanceof Event.DriverStarted started) {
+            input.execute(() -> scanBefore(started));
         } else {
             input.submit(event);
         }
+    }
+
+    /**
+     * The node asks for data as soon as its drivers have started, and only a scan tells it whether they have kernel
+     * leases. Without this order, a server that lacks them would get an address and give it back a second later.
+     */
+    private void scanBefore(Event.DriverStarted started) {
+        unscannedStarts.add(started.driver());
+        afterScan(Duration.ZERO, () -> {
+            if (unscannedStarts.remove(started.driver())) {
+                input.submit(started);
+            }
+        });
+    }
+
+    /** Runs a task on the event loop once the result of a new scan is queued for the node, or is overdue. */
+    private void afterScan(Duration pause, Runnable task) {
+        Threads.reportIfFails(monitor.scanAfter(pause)
+                .completeOnTimeout(null, SCAN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .whenComplete((done, fault) -> input.execute(task)));
     }
 
     private void scanForRemovals() {
@@ -197,13 +225,11 @@ final class HostAdapter implements NodeAdapter, AutoCloseable {
         isScanning = true;
         List<Event.Removed> batch = List.copyOf(removals);
         removals.clear();
-        Threads.reportIfFails(monitor.scanAfter(SCAN_DELAY)
-                .completeOnTimeout(null, SCAN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                .whenComplete((done, fault) -> input.execute(() -> {
-                    batch.forEach(input::submit);
-                    isScanning = false;
-                    scanForRemovals();
-                })));
+        afterScan(SCAN_DELAY, () -> {
+            batch.forEach(input::submit);
+            isScanning = false;
+            scanForRemovals();
+        });
     }
 
     /** Reports the addresses of other servers that are here. */

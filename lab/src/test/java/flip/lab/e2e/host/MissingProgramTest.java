@@ -2,6 +2,7 @@ package flip.lab.e2e.host;
 
 import static flip.lab.e2e.fixture.ClusterExtension.FIRST;
 import static flip.lab.e2e.fixture.ClusterExtension.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.lab.e2e.Timings;
 import flip.lab.e2e.fixture.ClusterExtension;
@@ -49,6 +50,7 @@ class MissingProgramTest {
 
         fixture.awaitProblem("flip2", "flip1 is deprioritized for system ip: flip1 has no kernel lease");
         fixture.awaitTable(ClusterExtension.FLIP_HAS_BOTH);
+        assertThat(fixture.agents().agent("flip1").lines()).noneMatch(it -> it.contains("to flip1"));
         // The status promises nothing of a standby that is in worse health than the owner.
         fixture.awaitStatus("flip2", status -> status.failuresTolerated() == 0);
         fixture.crash("flip");

@@ -410,6 +410,30 @@ class LingerTest {
 
     @Test
     @Tag("long")
+    void aServerGetsItsAddressBackOnlyWhenItCanPassTheOldConnections() throws IOException {
+        prepare("2 min").system("ip").remove("failback");
+        start();
+        fixture.agents().agent(FORMER).signal(Daemon.TERM);
+        assertThat(fixture.agents().agent(FORMER).awaitEnd(TIMEOUT)).isTrue();
+        Path tools = Repository.newScratch("linger");
+        new Tools(tools)
+                .fake(
+                        "nft",
+                        "PATH=${PATH#*:}",
+                        "script=$(cat)",
+                        "case $script in *'dup to'*) sleep 2 ;; esac",
+                        "echo \"$script\" | nft \"$@\"");
+
+        try (Session old = proxies.awaitSession(address, OWNER)) {
+            fixture.agents().startAfter(FORMER, "export PATH=" + tools + ":$PATH");
+
+            proxies.awaitAnswer(address, FORMER);
+            assertThat(old.ask()).isEqualTo(OWNER);
+        }
+    }
+
+    @Test
+    @Tag("long")
     void turningLingerOnAndOffMovesNothingAndLeavesNothing() {
         ClusterFile file = prepare("2 min");
         file.system("ip").remove("linger");

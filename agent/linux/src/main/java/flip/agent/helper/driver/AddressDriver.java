@@ -66,8 +66,8 @@ public final class AddressDriver {
     /** Systems whose lease has ended and whose release has failed, with the time of the next try. */
     private final Map<String, Moment> unreleased = new HashMap<>();
 
-    /** Why this host cannot linger, as the agent was told last. */
-    private Optional<String> lingerFailure = Optional.empty();
+    /** Whether this host can linger, as the agent was told last; empty if it has not been told since it asked. */
+    private Optional<Reply> reportedTracking = Optional.empty();
 
     private Moment willDue = Moment.FOREVER;
     private Moment auditDue;
@@ -150,10 +150,10 @@ public final class AddressDriver {
         holdings.endUnrestrictedLingering().forEach(it -> agent.send("lost", name(it)));
         Lingering lingering = holdings.lingering();
         lingering.update().forEach((address, count) -> agent.send("connections", name(address), count.toString()));
-        if (!lingering.failure().equals(lingerFailure)) {
-            lingerFailure = lingering.failure();
-            agent.send(
-                    "track", lingerFailure.map(Reply::failed).orElse(Reply.OK).toString());
+        Optional<Reply> tracking = lingering.tracking();
+        if (tracking.isPresent() && !tracking.equals(reportedTracking)) {
+            reportedTracking = tracking;
+            agent.send("track", tracking.get().toString());
         }
     }
 
@@ -178,9 +178,7 @@ public final class AddressDriver {
         switch (verb) {
             case ALIVE, DOWN, SUSPEND, LINGER -> change(verb, batch);
             case PASS -> pass(batch);
-            case TRACK ->
-                batch.forEach(
-                        it -> holdings.lingering().setWanted(it.arguments().equals("on")));
+            case TRACK -> batch.forEach(this::track);
             case RENEW -> renew(batch);
             case CLOCK ->
                 batch.forEach(it -> reply(
@@ -202,6 +200,11 @@ public final class AddressDriver {
                 && willDue.isBefore(Moment.FOREVER)) { // An agent whose core hangs still asks for the clock.
             willDue = kernel.now().plus(SILENCE_TIMEOUT);
         }
+    }
+
+    private void track(Command command) {
+        holdings.lingering().setWanted(command.arguments().equals("on"));
+        reportedTracking = Optional.empty();
     }
 
     private void pass(List<Command> batch) {

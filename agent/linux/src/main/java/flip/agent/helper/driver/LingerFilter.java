@@ -84,6 +84,10 @@ final class LingerFilter {
         return !wanted && state == State.ABSENT;
     }
 
+    boolean isReady() {
+        return wanted && state == State.READY;
+    }
+
     boolean isBuilding() {
         return state == State.BUILDING;
     }

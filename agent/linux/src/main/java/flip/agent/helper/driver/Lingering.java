@@ -87,9 +87,9 @@ final class Lingering implements AutoCloseable {
         checkAt = Moment.NEVER;
     }
 
-    /** Returns why this host can neither linger nor pass packets, although it should. */
-    Optional<String> failure() {
-        return filter.failure();
+    /** Returns whether this host can linger and pass packets; empty if it need not, or does not know yet. */
+    Optional<Reply> tracking() {
+        return filter.isReady() ? Optional.of(Reply.OK) : filter.failure().map(Reply::failed);
     }
 
     boolean contains(VirtualAddress address) {
