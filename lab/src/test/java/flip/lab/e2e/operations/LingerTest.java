@@ -257,6 +257,24 @@ class LingerTest {
 
     @Test
     @Tag("long")
+    void theNextDriverRestoresTheArpSettingsOfOneThatWasKilled() {
+        prepare("2 min");
+        on(FORMER).run("sysctl", "net.ipv4.conf.all.arp_announce=1");
+        start();
+        String before = arpSettings();
+        try (Session old = lingerWithOneConnection()) {
+            assertThat(arpSettings()).isNotEqualTo(before);
+
+            Netns.signal(driverPid(), Netns.KILL);
+
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(arpSettings()).isEqualTo(before));
+            assertThat(old.ask()).isEqualTo(Session.RESET);
+        }
+    }
+
+    @Test
+    @Tag("long")
     void aFormerOwnerWhoseProcessesAreKilledFallsSilentAndFlipReleaseCleansUp() throws IOException {
         prepare("2 min");
         start();

@@ -117,7 +117,11 @@ public final class Holdings implements AutoCloseable {
     /** Gets ready to acquire. Returns why this host has no kernel leases, if it has none. */
     Optional<String> prepare() throws IOException {
         // A leftover that stays remains guarded. Nobody renews its lease, so it serves nobody.
-        filter.prepare(!removeLeftovers());
+        boolean isClean = removeLeftovers();
+        if (isClean && filter.hasNftables()) {
+            lingering.restoreLeftoverArp(); // The next step deletes the table that has the former values.
+        }
+        filter.prepare(!isClean);
         connections.prepare();
         warmUp();
         renew(Map.of()); // The first renewal starts a thread.

@@ -177,6 +177,20 @@ final class LingerFilter {
         commit(tables.lift(lifted), "cannot lift the restriction of an address");
     }
 
+    /** Records what the ARP settings must be set back to if this driver is killed. */
+    void recordArpSettings(Map<String, Integer> values) {
+        commit(tables.recordArpSettings(values), "cannot record the ARP settings");
+    }
+
+    /** Returns the ARP settings that a former driver has recorded, and deletes that record. */
+    Map<String, Integer> takeLeftoverArpSettings() throws IOException {
+        Map<String, Integer> values = tables.readArpSettings(nftables);
+        if (!values.isEmpty()) {
+            nftables.commit(tables.recordArpSettings(Map.of()));
+        }
+        return values;
+    }
+
     /** Returns the next hop to which the packets of an address are being passed. */
     Optional<InetAddress> nextHopOf(InetAddress address) {
         return Optional.ofNullable(passes.get(address))

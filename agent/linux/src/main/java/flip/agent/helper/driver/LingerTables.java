@@ -1,5 +1,6 @@
 package flip.agent.helper.driver;
 
+import flip.agent.helper.net.StrictArp;
 import flip.agent.kernel.Nftables;
 import flip.agent.kernel.Nftables.AddElements;
 import flip.agent.kernel.Nftables.AddMapping;
@@ -13,11 +14,14 @@ import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -41,6 +45,9 @@ public final class LingerTables {
     private static final String LINGERING = "lingering";
     private static final String FORMER = "former";
     private static final String FORMER_LOCAL = "former_local";
+
+    /** With the name of a setting of {@link StrictArp}, this names the set that has its value from before. */
+    private static final String FORMER_VALUE = "former_";
 
     /**
      * A restriction outlasts the longest lingering, but not for ever. Otherwise the tables of a killed driver would
@@ -92,6 +99,8 @@ public final class LingerTables {
             delete table arp $name
             table arp $name {
                 set lingering { type ipv4_addr; timeout $timeout; }
+                set former_arp_ignore { type mark; timeout $timeout; }
+                set former_arp_announce { type mark; timeout $timeout; }
                 chain outgoing {
                     type filter hook output priority -300;
                     arp saddr ip @lingering drop
@@ -146,6 +155,33 @@ public final class LingerTables {
         return all().stream()
                 .<Change>map(table -> new DeleteElements(table, LINGERING, keys(table, addresses)))
                 .toList();
+    }
+
+    /**
+     * Records the values of the ARP settings before they are raised, in place of an earlier record. The kernel keeps
+     * them for the next driver if this one is killed, and forgets them at a reboot, as it does the settings.
+     */
+    List<Change> recordArpSettings(Map<String, Integer> values) {
+        List<Change> changes = new ArrayList<>();
+        StrictArp.SETTINGS.forEach(name -> changes.add(new FlushSet(arp, FORMER_VALUE + name)));
+        values.forEach((name, value) -> {
+            ByteBuffer key = ByteBuffer.allocate(Integer.BYTES).order(ByteOrder.nativeOrder());
+            changes.add(new AddElements(
+                    arp, FORMER_VALUE + name, List.of(key.putInt(value).array())));
+        });
+        return changes;
+    }
+
+    Map<String, Integer> readArpSettings(Nftables nftables) throws IOException {
+        Map<String, Integer> values = new HashMap<>();
+        for (String name : StrictArp.SETTINGS) {
+            for (byte[] key : nftables.elements(arp, FORMER_VALUE + name)) {
+                values.put(
+                        name,
+                        ByteBuffer.wrap(key).order(ByteOrder.nativeOrder()).getInt());
+            }
+        }
+        return values;
     }
 
     List<Change> stopPassing() {

@@ -149,6 +149,10 @@ final class Lingering implements AutoCloseable {
         checkAt = Moment.NEVER;
         filter.restrict(floating);
         if (floating.stream().anyMatch(Inet4Address.class::isInstance)) {
+            Map<String, Integer> tooLow = strictArp.tooLow();
+            if (!tooLow.isEmpty()) {
+                filter.recordArpSettings(tooLow);
+            }
             strictArp.enable();
         }
         Map<AddressKey, String> failures =
@@ -233,8 +237,19 @@ final class Lingering implements AutoCloseable {
                 strictArp.keep();
             }
             strictArp.restore();
+            filter.recordArpSettings(Map.of());
         } catch (IOException e) {
             log.warn(e.getMessage() + "; it stays raised");
+        }
+    }
+
+    /** Lowers the ARP settings that a killed driver has left raised. Its addresses must be gone from {@code lo}. */
+    void restoreLeftoverArp() {
+        try {
+            strictArp.adopt(filter.takeLeftoverArpSettings());
+            strictArp.restore();
+        } catch (IOException e) {
+            log.warn("cannot restore the ARP settings of the previous driver: " + e.getMessage());
         }
     }
 

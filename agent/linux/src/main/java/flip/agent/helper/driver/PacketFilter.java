@@ -131,6 +131,10 @@ public final class PacketFilter implements AutoCloseable {
         }
     }
 
+    boolean hasNftables() {
+        return hasNftables;
+    }
+
     private void prepareOnlyTheDrop() {
         try {
             leaving.createWith("", Nft.TIMEOUT);

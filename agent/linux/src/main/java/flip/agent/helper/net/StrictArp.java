@@ -4,6 +4,7 @@ import flip.agent.kernel.Kernel;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Keeps this host from using the addresses on {@code lo} in ARP, for as long as one lingers there. By default, Linux
@@ -13,6 +14,9 @@ import java.util.Map;
 public final class StrictArp {
     private static final Map<String, Integer> MINIMUMS = Map.of("arp_ignore", 1, "arp_announce", 2);
 
+    /** The names of the settings. */
+    public static final Set<String> SETTINGS = MINIMUMS.keySet();
+
     private final InterfaceSettings all;
     private final Map<String, Integer> formerValues = new HashMap<>();
 
@@ -20,15 +24,29 @@ public final class StrictArp {
         all = new InterfaceSettings(kernel, "ipv4", "all");
     }
 
-    /** Raises both settings for all interfaces, because replies to old connections may leave through any of them. */
-    public void enable() throws IOException {
+    /** Returns the present values of the settings that {@link #enable} would raise, by their names. */
+    public Map<String, Integer> tooLow() throws IOException {
+        Map<String, Integer> low = new HashMap<>();
         for (Map.Entry<String, Integer> minimum : MINIMUMS.entrySet()) {
             int present = all.get(minimum.getKey());
             if (present < minimum.getValue()) {
-                all.set(minimum.getKey(), minimum.getValue());
-                formerValues.put(minimum.getKey(), present);
+                low.put(minimum.getKey(), present);
             }
         }
+        return low;
+    }
+
+    /** Raises both settings for all interfaces, because replies to old connections may leave through any of them. */
+    public void enable() throws IOException {
+        formerValues.putAll(tooLow());
+        for (Map.Entry<String, Integer> minimum : MINIMUMS.entrySet()) {
+            all.raise(minimum.getKey(), minimum.getValue());
+        }
+    }
+
+    /** Takes over the values that another process has raised, so that {@link #restore} puts them back. */
+    public void adopt(Map<String, Integer> former) {
+        formerValues.putAll(former);
     }
 
     /** Puts back the values that {@link #enable} has raised. */
