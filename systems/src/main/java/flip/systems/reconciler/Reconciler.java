@@ -353,7 +353,8 @@ public final class Reconciler {
 
     /** Returns everything to be done now, in order; nothing when nothing can have changed. */
     public List<Action> reconcile(Moment now, MembershipSnapshot snapshot) {
-        if (trigger.isNeeded(now, snapshot)) {
+        // A report of progress changes nothing that a group waits for here, so it needs no full run.
+        if (trigger.isNeeded(now, snapshot) || !settlement.wakeAt().isAfter(now)) {
             reconciliations++;
             reconcile(now, snapshot, trigger.isFullRunNeeded(now, snapshot), trigger.begin());
             // The successor must hear where the old connections are before it hears that it may take the address.
@@ -378,7 +379,6 @@ public final class Reconciler {
             wakeAt = Moment.earlier(wakeAt, fences.wakeAt());
             wakeAt = Moment.earlier(wakeAt, guards.wakeAt());
             wakeAt = Moment.earlier(wakeAt, rollbacks.wakeAt());
-            wakeAt = Moment.earlier(wakeAt, settlement.wakeAt());
             wakeAt = Moment.earlier(wakeAt, holdings.wakeAt(now));
             trigger.done(now, snapshot, isDone(), wakeAt, shortLease);
         }
@@ -551,7 +551,7 @@ public final class Reconciler {
 
     /** Moment at which {@link #reconcile} is due, in addition to the end of the lease. */
     public Moment wakeAt() {
-        Moment wakeAt = Moment.earlier(trigger.wakeAt(), lastWill.wakeAt());
+        Moment wakeAt = Moment.earlier(trigger.wakeAt(), Moment.earlier(lastWill.wakeAt(), settlement.wakeAt()));
         return Moment.earlier(wakeAt, Moment.earlier(lingering.wakeAt(), formerOwners.wakeAt()));
     }
 
