@@ -91,9 +91,9 @@ final class InterfaceTimes {
                 "env",
                 "FLIP_SOCKET=" + flip.agents().socket(host.name()),
                 Repository.launcher().toString());
-        String[] words = Stream.concat(launch, Stream.of(arguments)).toArray(String[]::new);
+        List<String> words = host.namespace().inside(Stream.concat(launch, Stream.of(arguments)).toList());
         long started = System.nanoTime();
-        Command.Result result = host.namespace().call(() -> Command.attempt("", TIMEOUT, words));
+        Command.Result result = Command.attempt("", TIMEOUT, words.toArray(String[]::new));
         results.accept(measure, Duration.ofNanos(System.nanoTime() - started));
         // After the crash the cluster is degraded, which is the exit code 1 of flip status.
         boolean isVerdict = arguments[0].equals("status") && result.output().contains("degraded");
