@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.base.Splitter;
 import flip.membership.protocol.Server;
 import flip.systems.catalog.ClusterSpec;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -73,6 +74,28 @@ class ManyDataTest {
     @Test
     void anEventWithoutNewsCostsTheSameForAnyNumberOfData() {
         assertThat(idleComparisons(MANY)).isEqualTo(idleComparisons(FEW));
+    }
+
+    /** At a first start, each server waits for the others while it releases what they own. */
+    @Test
+    void aReportOfProgressChecksNoWaitingGroup() {
+        String[] ids = IntStream.range(0, MANY).mapToObj(Integer::toString).toArray(String[]::new);
+        ClusterSpec clusterSpec = clusterSpec(SERVERS, spec(List.of("a", "b"), ids));
+        ReconcilerFixture stage = ReconcilerFixture.onForeignHost("a", clusterSpec);
+        stage.reconcile();
+        stage.startsIncarnation(1);
+        stage.leasedUntil(stage.now().plus(Duration.ofHours(1)));
+        stage.says("b", 0);
+        stage.says("c", 1);
+        stage.installs(view(1, clusterSpec, "a", "b", "c"), clusterSpec);
+        stage.reconcile();
+        long before = stage.comparisons;
+
+        stage.passes(Duration.ofMillis(100));
+        stage.reconcile();
+
+        assertThat(stage.progress.epoch()).isEqualTo(1);
+        assertThat(stage.comparisons - before).isLessThan(FEW);
     }
 
     @Test
