@@ -91,7 +91,8 @@ final class InterfaceTimes {
                 "env",
                 "FLIP_SOCKET=" + flip.agents().socket(host.name()),
                 Repository.launcher().toString());
-        List<String> words = host.namespace().inside(Stream.concat(launch, Stream.of(arguments)).toList());
+        List<String> words = host.namespace()
+                .inside(Stream.concat(launch, Stream.of(arguments)).toList());
         long started = System.nanoTime();
         Command.Result result = Command.attempt("", TIMEOUT, words.toArray(String[]::new));
         results.accept(measure, Duration.ofNanos(System.nanoTime() - started));

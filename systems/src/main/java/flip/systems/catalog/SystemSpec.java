@@ -3,9 +3,11 @@ package flip.systems.catalog;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Lists;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -238,9 +240,11 @@ public record SystemSpec(
 
     /** Finds the group that has this name, or a datum with this id. */
     public Optional<DataGroup> groupOf(String datum) {
-        return groups.stream()
-                .filter(group -> group.name().equals(datum) || group.find(datum).isPresent())
-                .findFirst();
+        // Most groups are one datum and have its name. A drain looks up thousands of them.
+        int index = Collections.binarySearch(Lists.transform(groups, DataGroup::name), datum);
+        return index >= 0
+                ? Optional.of(groups.get(index))
+                : groups.stream().filter(group -> group.find(datum).isPresent()).findFirst();
     }
 
     /** Name by which an operator knows a group. The group of a singleton goes by its first datum. */

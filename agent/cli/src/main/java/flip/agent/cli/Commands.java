@@ -167,7 +167,9 @@ public final class Commands implements Runnable {
                     new ManualCommand());
         }
         List<String> order = GROUPS.values().asList();
+        boolean needsOne = arguments.length > 0 && order.contains(arguments[0]) && !arguments[0].equals("help");
         commands.stream()
+                .filter(it -> !needsOne || nameOf(it).equals(arguments[0]))
                 .map(it -> it instanceof CommandLine commandLine ? commandLine : new CommandLine(it))
                 .sorted(comparingInt(it -> order.indexOf(it.getCommandName())))
                 .forEach(line::addSubcommand);
@@ -187,6 +189,12 @@ public final class Commands implements Runnable {
         sections.put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, Commands::groups);
         line.getCommandSpec().usageMessage().sectionMap(sections);
         return line;
+    }
+
+    private static String nameOf(Object command) {
+        return command instanceof CommandLine line
+                ? line.getCommandName()
+                : command.getClass().getAnnotation(Command.class).name();
     }
 
     private static String groups(CommandLine.Help help) {

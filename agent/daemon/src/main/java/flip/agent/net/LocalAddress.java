@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 /** Address at which the others reach this agent. The host may lose it. Thread-safe. */
 final class LocalAddress {
     /**
-     * Time for which the result is cached. A check lists all addresses, which takes 10 ms with 3,000 of them. Each
+     * Time for which the result is cached. A check may list all addresses, which is slow with thousands of them. Each
      * failed send needs the result, and an attacker can make sends fail with a recorded ping from port 0.
      */
     private static final Duration CACHE_TTL = Duration.ofSeconds(1);

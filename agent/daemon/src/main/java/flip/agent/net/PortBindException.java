@@ -5,6 +5,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
+import java.nio.channels.DatagramChannel;
+import java.nio.channels.UnsupportedAddressTypeException;
 import java.util.Locale;
 
 /** Exception: the port cannot be opened. The message is one line that says what is wrong, why, and what to do. */
@@ -12,6 +14,7 @@ public final class PortBindException extends IOException {
     private static final long serialVersionUID = 1L;
 
     private static final int LAST_PRIVILEGED_PORT = 1023;
+    private static final int DISCARD_PORT = 9;
 
     private PortBindException(String line, Throwable cause) {
         super(line, cause);
@@ -48,9 +51,24 @@ public final class PortBindException extends IOException {
 
     static boolean isOfThisHost(InetAddress address) {
         try {
-            return address.isAnyLocalAddress() || NetworkInterface.getByInetAddress(address) != null;
+            return address.isAnyLocalAddress()
+                    || isOwnSource(address)
+                    || NetworkInterface.getByInetAddress(address) != null;
         } catch (SocketException e) {
             return true; // Without the list of interfaces, the caller looks for another reason.
+        }
+    }
+
+    /**
+     * Returns whether the kernel would send to an address from that same address, which proves that it is here. Nothing
+     * is sent. The status asks this each time, and Java needs half a second to list 5,000 addresses.
+     */
+    private static boolean isOwnSource(InetAddress address) {
+        try (DatagramChannel channel = DatagramChannel.open()) {
+            channel.connect(new InetSocketAddress(address, DISCARD_PORT));
+            return ((InetSocketAddress) channel.getLocalAddress()).getAddress().equals(address);
+        } catch (IOException | UnsupportedAddressTypeException noRoute) {
+            return false;
         }
     }
 

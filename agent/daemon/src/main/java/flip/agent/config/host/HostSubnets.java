@@ -83,6 +83,9 @@ public final class HostSubnets {
 
     /** Returns the mismatches that a change of the configuration brings. */
     public static List<Mismatch> added(ClusterSpec before, ClusterSpec next, ServerId self) {
+        if (WatchedAddresses.all(before, self).containsAll(WatchedAddresses.all(next, self))) {
+            return List.of(); // A drain must not wait for a list of the host's addresses.
+        }
         Set<Mismatch> all = mismatches(next, self);
         return List.copyOf(all.isEmpty() ? all : Sets.difference(all, mismatches(before, self)));
     }
