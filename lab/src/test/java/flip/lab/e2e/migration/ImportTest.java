@@ -86,7 +86,7 @@ class ImportTest {
                 .ip("neighbour", "add", "10.8.3.100", "lladdr", RivalHost.hardware(known), "dev", "eth0");
         fixture.agents().startAll();
         Map<String, String> home =
-                Map.of(ALONE, "node1", PREFERRED, "node2", PAIR.get(0), "node2", PAIR.get(1), "node2");
+                Map.of(ALONE, "node1", PREFERRED, "node2", PAIR.get(0), "node1", PAIR.get(1), "node1");
         fixture.awaitTable(home);
         fixture.awaitStatus("node1", status -> status.problems().isEmpty());
         await().atMost(ClusterExtension.TIMEOUT)
@@ -99,8 +99,8 @@ class ImportTest {
                 .as("stale, less one interval")
                 .isGreaterThan(Duration.ofMillis(4500));
         await().atMost(ClusterExtension.TIMEOUT)
-                .until(() -> knows(listed, PAIR.get(1), "node1") && knows(known, PAIR.get(1), "node1"));
-        assertThat(knows(stranger, PAIR.get(1), "node1")).isFalse();
+                .until(() -> knows(listed, PREFERRED, "node1") && knows(known, PREFERRED, "node1"));
+        assertThat(knows(stranger, PREFERRED, "node1")).isFalse();
 
         fixture.bootAndStart("node2");
         fixture.awaitTable(home);
@@ -123,7 +123,7 @@ class ImportTest {
                 it -> fixture.host(it).namespace().ip("link", "property", "add", "dev", "eth0", "altname", "e1000g0"));
         fixture.agents().startAll();
         Map<String, String> home =
-                Map.of(ALONE, "node1", PREFERRED, "node2", PAIR.get(0), "node2", PAIR.get(1), "node2");
+                Map.of(ALONE, "node1", PREFERRED, "node2", PAIR.get(0), "node1", PAIR.get(1), "node1");
 
         for (String lost : nodes) {
             fixture.awaitTable(home);
