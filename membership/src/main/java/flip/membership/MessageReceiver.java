@@ -20,7 +20,8 @@ import java.util.TreeMap;
  *
  * <p>A message is <em>proven</em> if it echoes a sequence number that this very process sent to its sender, because it
  * cannot then have been recorded before this process began. An unproven message is not acted on, with one exception: a
- * ping is answered without a grant, or two servers that have just started could never get a number to echo.
+ * ping is answered without a grant, or two servers that have just started could never get a number to echo. A
+ * {@link Message.StateRefused} cannot have a valid echo, and is proven by the sequence number in its body instead.
  */
 final class MessageReceiver {
     /** Multiple of L for which the status shows a refusal. While the cause lasts, each probe period renews it. */

@@ -212,8 +212,9 @@ public final class CastingVote {
     }
 
     /**
-     * W4: returns whether this server is shutting down, and is sure that its peer goes on. A server that has yielded
-     * cannot claim after its next start, so a yield to a peer that then disappears would leave nobody with a vote.
+     * W4: returns whether this server is shutting down, and is sure that its peer goes on. With a store, a server that
+     * has yielded cannot claim after its next start, so a yield to a peer that then disappears would leave nobody with
+     * a vote.
      */
     private boolean mayYield(Moment now) {
         if (stop.isEmpty()) {

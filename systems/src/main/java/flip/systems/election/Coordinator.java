@@ -417,7 +417,8 @@ final class Coordinator {
             return;
         }
         // The ttl is checked here, too, because a server may not know yet that max_ttl was lowered. A longer permit
-        // would outlast the wait of a later coordinator (E1).
+        // would outlast the wait of a later coordinator (E1). A server that can hold the data which follow the path
+        // comes first, because any other leader would be asked to resign.
         Optional<Claimant> first = lock.waiting()
                 .filter(it -> admits(it.candidacy))
                 .min(Comparator.comparing((Claimant it) -> !it.canServe).thenComparing(it -> it.waitingSince));

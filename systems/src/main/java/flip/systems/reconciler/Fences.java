@@ -19,7 +19,8 @@ import java.util.Set;
 
 /**
  * The fencing that the data of a system wait for after one of its servers was voted down. The first server of the
- * system that is up runs the fence program, and reports the end to the others in its {@code ServerConditions}.
+ * system that is up runs the fence program, and reports the end to the others in its {@code ServerConditions}. Only a
+ * system with {@code "no_quorum_policy": "stop"} waits, and each server gives up after {@code fence_timeout} (I16).
  */
 public final class Fences {
     private final ServerId self;

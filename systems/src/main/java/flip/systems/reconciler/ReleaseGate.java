@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
  * it (R11).
  *
  * <p>A server that the view shows as down needs no check, because its lease had expired before that view could be
- * chosen (I10). A server that is up, however, keeps its lease, and may take any time to release what a new plan has
- * taken from it. The gate therefore waits for that server's own word, which comes in the headers of its messages. The
- * server must have <em>settled</em> the plan's epoch, meaning that it holds nothing outside that plan, or must have
- * reported this particular group as released. Having settled an earlier epoch is enough if no plan from then on gave it
- * the group.
+ * chosen (I10). A system for which that is not enough also waits in {@link Guards} or {@link Fences}. A server that is
+ * up, however, keeps its lease, and may take any time to release what a new plan has taken from it. The gate therefore
+ * waits for that server's own word, which comes in the headers of its messages. The server must have <em>settled</em>
+ * the plan's epoch, meaning that it holds nothing outside that plan, or must have reported this particular group as
+ * released. Having settled an earlier epoch is enough if no plan from then on gave it the group.
  *
  * <p>Every server that is up is asked, and not only the previous owner. Suppose that an address moves from A to B, and
  * on to C while A is still releasing it. B never acquired it and has nothing to release, so if C asked only B, both A

@@ -24,7 +24,8 @@ import java.util.function.Consumer;
 /**
  * Tracks the latest epoch that this server has <em>settled</em>, meaning that it holds nothing outside the plan of that
  * epoch. The next owners wait for that report before they acquire, or an address could have two owners (R11, I3). An
- * address that only lingers here does not count as held.
+ * address that only lingers here does not count as held, and neither does a leftover whose {@code down} has failed
+ * ({@link Holding#isStuck}).
  *
  * <p>If the release takes long, the server also reports which groups are still pending, so that the others can move.
  */
