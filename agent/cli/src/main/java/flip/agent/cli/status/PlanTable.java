@@ -1,6 +1,7 @@
 package flip.agent.cli.status;
 
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import flip.agent.api.PlanPreview;
 import flip.agent.cli.common.Table;
 import flip.agent.cli.common.Terminal;
@@ -8,6 +9,7 @@ import flip.agent.cli.common.TextColors;
 import flip.systems.catalog.DatumName;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,20 +23,21 @@ record PlanTable(TextColors colors, int columns) {
     List<String> lines(PlanPreview plan, boolean listsAll) {
         ShareTable shares = new ShareTable(Maps.transformValues(plan.systems(), Map::values));
         List<String> lines = new ArrayList<>();
-        if (listsAll || !shares.isTooLongToList()) {
+        // An older agent does not say what would be served, so its answer cannot be shortened.
+        if (listsAll || !shares.isTooLongToList() || plan.quorum() == null) {
             lines.addAll(table(plan, it -> true).lines(colors, columns));
         } else {
-            Set<DatumName> unserved = plan.unserved().stream()
-                    .map(it -> new DatumName(it.system(), it.datum()))
-                    .collect(Collectors.toSet());
-            add(lines, table(plan, unserved::contains));
+            Set<DatumName> unserved = unserved(plan);
+            Set<DatumName> disabled = disabled(plan);
+            add(lines, table(plan, Sets.union(unserved, disabled)::contains));
+            String all = disabled.isEmpty() ? "all" : "all but " + disabled.size() + " disabled";
             String summary = "Of %d addresses and jobs, %d would move, and %s. --all lists them all."
                     .formatted(
                             shares.size(),
                             plan.moves().stream()
                                     .filter(it -> !it.to().isEmpty())
                                     .count(),
-                            plan.served() ? "all would be served" : unserved.size() + " would not be served");
+                            plan.served() ? all + " would be served" : unserved.size() + " would not be served");
             add(lines, List.of(Terminal.wrapped(summary, columns)));
         }
         Set<String> owners = new TreeSet<>();
@@ -43,6 +46,24 @@ record PlanTable(TextColors colors, int columns) {
             add(lines, shares.table(owners));
         }
         return lines;
+    }
+
+    private static Set<DatumName> unserved(PlanPreview plan) {
+        return plan.unserved().stream()
+                .map(it -> new DatumName(it.system(), it.datum()))
+                .collect(Collectors.toSet());
+    }
+
+    /** Only a disabled datum can lack an owner without counting as unserved. */
+    private static Set<DatumName> disabled(PlanPreview plan) {
+        Set<DatumName> ownerless = new HashSet<>();
+        plan.systems()
+                .forEach((system, data) -> Maps.filterValues(data, List::isEmpty)
+                        .keySet()
+                        .forEach(it -> ownerless.add(new DatumName(system, it))));
+        return plan.quorum() == null
+                ? Set.of()
+                : Sets.difference(ownerless, unserved(plan)).immutableCopy();
     }
 
     private void add(List<String> lines, Table table) {
@@ -65,6 +86,7 @@ record PlanTable(TextColors colors, int columns) {
                         new DatumName(it.system(), it.datum()),
                         colors.warning(
                                 it.from().isEmpty() ? "has no owner now" : "moves from " + joinNames(it.from()))));
+        disabled(plan).forEach(it -> remarks.put(it, colors.faint("disabled")));
         plan.unserved()
                 .forEach(it ->
                         remarks.put(new DatumName(it.system(), it.datum()), colors.bad("not served: " + it.detail())));

@@ -6,6 +6,7 @@ import flip.agent.api.PlanPreview;
 import flip.agent.cli.common.TextColors;
 import flip.agent.config.AgreedSpecReader;
 import flip.membership.protocol.ServerId;
+import flip.systems.catalog.Order;
 import flip.systems.forecast.Forecaster;
 import flip.systems.placement.DocumentDraft;
 import java.util.List;
@@ -23,9 +24,14 @@ class PlanTableTest {
             IntStream.range(0, 30).mapToObj(it -> "\"tenant" + it + "\"").toList());
 
     private static String shown(String down, boolean listsAll) {
-        Forecaster forecaster =
-                Forecaster.ofFile(DocumentDraft.first(new AgreedSpecReader(new ServerId("a")).read(FILE)));
-        PlanPreview plan = PlanPreview.of(forecaster, List.of(down), List.of());
+        return shown(PlanPreview.of(forecaster(), List.of(down), List.of()), listsAll);
+    }
+
+    private static Forecaster forecaster() {
+        return Forecaster.ofFile(DocumentDraft.first(new AgreedSpecReader(new ServerId("a")).read(FILE)));
+    }
+
+    private static String shown(PlanPreview plan, boolean listsAll) {
         return String.join("\n", new PlanTable(new TextColors(false), 200).lines(plan, listsAll));
     }
 
@@ -37,6 +43,27 @@ class PlanTableTest {
                 .contains("Of 31 addresses and jobs, 10 would move, and 1 would not be served")
                 .containsPattern("SYSTEM +b +c\nlone +- +-\nmail +15 +15");
         assertThat(shown("b", false)).startsWith("Of 31 addresses and jobs, 10 would move, and all would be served");
+    }
+
+    @Test
+    void whatIsDisabledIsNotCalledServed() {
+        Forecaster before = forecaster();
+        DocumentDraft draft = new DocumentDraft(before.document(), before.view())
+                .add(Order.disable("lone", "only", new Order.Metadata("ann", 1, 0, "")));
+        PlanPreview plan = PlanPreview.of(Forecaster.ofFile(draft.build("ann", "")), List.of("b"), List.of());
+
+        assertThat(shown(plan, false))
+                .containsPattern("lone +only +no owner +disabled")
+                .contains("all but 1 disabled would be served");
+    }
+
+    /** Such an agent does not say what would be served. */
+    @Test
+    void theAnswerOfAnOlderAgentIsListedInFull() {
+        PlanPreview now = PlanPreview.of(forecaster(), List.of("a"), List.of());
+        PlanPreview old = new PlanPreview(false, null, false, List.of(), List.of(), now.systems(), null, null);
+
+        assertThat(shown(old, false)).containsPattern("lone +only +no owner").doesNotContain("served", "disabled");
     }
 
     @Test
