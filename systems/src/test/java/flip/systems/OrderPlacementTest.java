@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterables;
+import flip.membership.Notice;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Document;
@@ -85,6 +87,37 @@ class OrderPlacementTest {
     private void assertTable(String... rows) {
         assertThat(all.table()).containsExactly(rows);
         assertThat(all.mostHolders.values()).containsOnly(1);
+    }
+
+    private void putIntoOneGroup(String name) {
+        file = Given.clusterSpec(
+                IDS.stream().map(Given::server).toList(),
+                Given.ip(file).with(ImmutableList.of(Given.group(name, "x", "y"))));
+        change(draft -> draft.configure(file));
+    }
+
+    @Test
+    void noConfigurationStopsAnAddressByPuttingItIntoADisabledGroup() {
+        start(FailbackPolicy.IMMEDIATE);
+        give(Kind.DISABLE, "", "ip", "x");
+
+        for (String name : List.of("x", "both")) {
+            assertThatThrownBy(() -> putIntoOneGroup(name))
+                    .hasMessage("ip/y would stop, because it would be in a disabled group: first run `flip enable`");
+        }
+    }
+
+    @Test
+    void theLogBlamesNoDrainForADisable() {
+        start(FailbackPolicy.IMMEDIATE);
+        all.testNode("c").notices.clear();
+
+        give(Kind.DISABLE, "", "ip", "x");
+        endOrders();
+
+        assertThat(Iterables.filter(all.testNode("c").notices, Notice.Assigned.class))
+                .extracting(Notice.Assigned::reason)
+                .containsExactly("an operator has disabled it", "it is no longer disabled");
     }
 
     @Test

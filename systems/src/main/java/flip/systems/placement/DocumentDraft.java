@@ -13,6 +13,8 @@ import flip.membership.protocol.ServiceRole;
 import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DataGroup;
+import flip.systems.catalog.Datum;
+import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Document;
 import flip.systems.catalog.FormerPermits;
 import flip.systems.catalog.Order;
@@ -25,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The next revision of the agreed document, while it is being made. Every change takes this path: a file, a command,
@@ -199,6 +202,7 @@ public final class DocumentDraft {
                 requireEffect(order, next);
             }
         }
+        requireNoneJoinsDisabled(next);
         if (revision.isPaused()) {
             requireHoldersStay(next);
         }
@@ -265,6 +269,31 @@ public final class DocumentDraft {
         return !changed.isEmpty()
                 && changed.stream().allMatch(it -> it.kind() == Order.Kind.DRILL)
                 && file.equals(inForce);
+    }
+
+    /**
+     * Refuses a configuration that puts a working datum into one group with a disabled one. The order would stop both,
+     * and no alert would say so.
+     */
+    private void requireNoneJoinsDisabled(ClusterSpec next) {
+        for (SystemSpec spec : next.systems().values()) {
+            Set<String> stopped = spec.groups().stream()
+                    .filter(it -> it.disabling()
+                            .filter(order -> !given.contains(order))
+                            .isPresent())
+                    .flatMap(it -> it.data().stream().map(Datum::id))
+                    .collect(ImmutableSet.toImmutableSet());
+            Stream.ofNullable(inForce.systems().get(spec.name()))
+                    .flatMap(was -> was.groups().stream())
+                    .filter(it -> !it.isDisabled())
+                    .flatMap(it -> it.data().stream().map(Datum::id))
+                    .filter(stopped::contains)
+                    .findFirst()
+                    .ifPresent(it -> {
+                        throw new RefusedChangeException(new DatumName(spec.name(), it)
+                                + " would stop, because it would be in a disabled group: first run `flip enable`");
+                    });
+        }
     }
 
     /**

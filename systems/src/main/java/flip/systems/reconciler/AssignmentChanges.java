@@ -133,6 +133,13 @@ final class AssignmentChanges {
         if (!before.view().isFormed()) {
             return "";
         }
+        if (placed.group().isDisabled()) {
+            return "an operator has disabled it";
+        }
+        PlacedGroup former = before.groups().get(placed.name());
+        if (former != null && former.group().isDisabled()) {
+            return "it is no longer disabled";
+        }
         Optional<String> path = placed.spec().supervision().ownership().follow();
         if (path.isPresent() && !placed.owners().isEmpty()) {
             ServerId owner = placed.owners().get(0);

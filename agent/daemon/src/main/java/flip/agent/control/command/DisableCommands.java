@@ -9,6 +9,7 @@ import flip.agent.api.Selection;
 import flip.agent.control.change.PlannedChange;
 import flip.agent.runtime.ClusterAccess;
 import flip.membership.protocol.ServerId;
+import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.Order;
 import flip.systems.catalog.RefusedChangeException;
 import flip.systems.command.Handover;
@@ -54,10 +55,13 @@ final class DisableCommands {
 
     static PlannedChange enable(CommandDraft draft, Enable command) {
         Selection what = draft.select(command.system(), command.datum());
-        Optional<Order> order = what.groups().get(0).disabling();
+        DataGroup group = what.groups().get(0);
+        // A group has several such orders if a configuration has joined disabled groups.
         return PlannedChange.of(
-                        draft.document().removeIf(it -> order.equals(Optional.of(it))),
-                        what.label() + (order.isPresent() ? " is enabled" : " is not disabled"))
+                        draft.document()
+                                .removeIf(it -> it.kind() == Order.Kind.DISABLE
+                                        && group.orders().contains(it)),
+                        what.label() + (group.isDisabled() ? " is enabled" : " is not disabled"))
                 .undoneBy(flip("disable", what.systemName(), what.datum()));
     }
 }

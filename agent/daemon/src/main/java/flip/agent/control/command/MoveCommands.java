@@ -187,7 +187,8 @@ final class MoveCommands {
             for (DataGroup group : selection.groups()) {
                 if (!moves.addAll(Candidates.toStandIn(spec, agreed.view(), group))
                         && spec.kind() != SystemSpec.Kind.REPLICATE) {
-                    warnings.add(spec.label(group.name()) + " has no standby that is ready");
+                    warnings.add(spec.label(group.name())
+                            + (group.isDisabled() ? " is disabled" : " has no standby that is ready"));
                 }
             }
         }

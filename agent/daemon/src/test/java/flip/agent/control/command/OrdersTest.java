@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import com.google.common.base.Throwables;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
+import com.google.gson.JsonPrimitive;
 import flip.agent.api.BadRequestException;
 import flip.agent.api.CommandException;
 import flip.agent.api.CommandResponse;
@@ -195,6 +196,27 @@ class OrdersTest {
 
         assertThat(back.message()).startsWith("job/1 is enabled: 1 went to ");
         assertThat(cluster.order("'command': 'enable', 'datum': '1'").outcome()).isEqualTo(CommandResponse.UNCHANGED);
+    }
+
+    @Test
+    void oneEnableIsEnoughForTwoDisabledGroupsThatWereJoined() {
+        cluster.order("'command': 'disable', 'datum': '1'");
+        cluster.order("'command': 'disable', 'datum': '3', 'reason': 'broken'");
+        String joined = InstantCluster.FILE.replace("[\"1\", ", "[").replace("[\"3\"", "[\"1\", \"3\"");
+        cluster.order("'command': 'apply', 'configuration': " + new JsonPrimitive(joined.formatted(folder)));
+        assertThat(orders()).extracting(Order::group).containsExactly("g", "g");
+
+        cluster.order("'command': 'enable', 'datum': '1'");
+
+        assertThat(orders()).isEmpty();
+    }
+
+    @Test
+    void aDrillSaysWhyItLeavesOutADisabledGroup() {
+        cluster.order("'command': 'disable', 'datum': '1'");
+
+        assertThat(cluster.order("'command': 'drill', 'dry_run': true").warnings())
+                .containsExactly("job/1 is disabled");
     }
 
     @Test
