@@ -286,6 +286,23 @@ class SimStatusTest {
     }
 
     @Test
+    void aDisableIsAnErrorAfterADayUnlessItHasATimeLimit() {
+        Duration age = Duration.ofDays(1).minusMinutes(1);
+        Stage stage = new Stage().then(50, it -> it.give(Order.disable(SYSTEM, "x", it.givenAgo(age))));
+        assertThat(stage.verdict()).isEqualTo(Verdict.HEALTHY);
+
+        stage.sim.run(50_000);
+
+        assertThat(stage.verdict()).isEqualTo(Verdict.DEGRADED);
+        assertThat(stage.senders()).containsExactlyInAnyOrder("a", "b");
+
+        Order.Metadata limited = new Order.Metadata("ann", -2 * age.toMillis(), age.toMillis(), "");
+        stage.then(5, it -> it.give(Order.disable(SYSTEM, "x", limited)));
+
+        assertThat(stage.verdict()).isEqualTo(Verdict.HEALTHY);
+    }
+
+    @Test
     void anOldDrainIsNoErrorIfItLeavesAStandbyOrHasATimeLimit() {
         Duration age = Duration.ofHours(5);
         Stage three = new Stage(SimFixture.simConfig(3, 3, TIMING, "x"))

@@ -16,6 +16,7 @@ public enum ProblemCode {
     PAUSED(Severity.ERROR),
     ORDER_IN_FORCE(Severity.NOTICE),
     DRAIN_FORGOTTEN(Severity.ERROR),
+    DISABLE_FORGOTTEN(Severity.ERROR),
     NO_TIEBREAKER(Severity.ERROR),
     WITNESS_UNREACHED(Severity.ERROR),
     WITNESS_SPLIT(Severity.ERROR),

@@ -44,6 +44,9 @@ final class ProblemFinder {
     /** Age at which a drain without a time limit has probably been forgotten. */
     private static final Duration FORGOTTEN_DRAIN_AGE = Duration.ofHours(4);
 
+    /** The same for a disable. The operator knows that the group is broken, so the reminder waits for the next day. */
+    private static final Duration FORGOTTEN_DISABLE_AGE = Duration.ofDays(1);
+
     private final NodeStatus status;
     private final View view;
     private final ServerId self;
@@ -100,16 +103,24 @@ final class ProblemFinder {
                                 isForgottenDrain(order) ? ProblemCode.DRAIN_FORGOTTEN : ProblemCode.ORDER_IN_FORCE,
                                 new ServerId(order.server()))
                         .with(detail));
-            case DISABLE -> findings.add(Finding.of(ProblemCode.ORDER_IN_FORCE).with(detail));
+            case DISABLE ->
+                findings.add(Finding.of(
+                                isUnlimitedAndOlder(order, FORGOTTEN_DISABLE_AGE)
+                                        ? ProblemCode.DISABLE_FORGOTTEN
+                                        : ProblemCode.ORDER_IN_FORCE)
+                        .with(detail));
             case FAILBACK -> {} // A failback moves the data once, and leaves nothing to undo.
         }
     }
 
     private boolean isForgottenDrain(Order order) {
         return (order.kind() == Order.Kind.DRAIN || order.kind() == Order.Kind.BAN)
-                && !order.note().expires()
-                && facts.nowMillis() - order.note().atMillis() >= FORGOTTEN_DRAIN_AGE.toMillis()
+                && isUnlimitedAndOlder(order, FORGOTTEN_DRAIN_AGE)
                 && Redundancy.leavesNoStandby(order, facts.systems());
+    }
+
+    private boolean isUnlimitedAndOlder(Order order, Duration age) {
+        return !order.note().expires() && facts.nowMillis() - order.note().atMillis() >= age.toMillis();
     }
 
     // The quorum and the servers.

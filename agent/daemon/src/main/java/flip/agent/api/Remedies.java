@@ -29,6 +29,8 @@ public final class Remedies {
             case PAUSED -> "Run `flip resume` to leave maintenance mode when the work is done.";
             case ORDER_IN_FORCE -> "Undo the override when it is no longer needed.";
             case DRAIN_FORGOTTEN -> "Undrain the server, or drain it again with `--for` if the work goes on.";
+            case DISABLE_FORGOTTEN ->
+                "Enable the address or job, or disable it again with `--for` if it must stay off.";
             case NO_TIEBREAKER ->
                 "Add a witness or an arbiter to flip.json, and run `flip apply`. If you want no automatic failover,"
                         + " add `\"quorum\": 2` instead.";

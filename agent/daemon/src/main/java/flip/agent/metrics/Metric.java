@@ -76,8 +76,8 @@ enum Metric {
     ORDERS(
             Scope.CLUSTER,
             Type.GAUGE,
-            "Active overrides: drain, ban (a drain of one system or address), move, pause, or reboot (a drain"
-                    + " for a reboot).",
+            "Active overrides: drain, ban (a drain of one system or address), move, pause, reboot (a drain"
+                    + " for a reboot), or disable.",
             "kind"),
     CONFIG_VERSION(Scope.CLUSTER, Type.GAUGE, "Version of the active configuration."),
     CONFIG_DRIFT(Scope.SERVER, Type.GAUGE, "1 if this server's flip.json differs from the active configuration."),

@@ -145,7 +145,7 @@ final class StatusMetrics {
 
     private void configuration() {
         out.add(Metric.CONFIG_VERSION, status.configurationVersion());
-        for (String kind : List.of("drain", "ban", "move", "pause", "reboot")) {
+        for (String kind : List.of("drain", "ban", "move", "pause", "reboot", "disable")) {
             out.add(Metric.ORDERS, count(status.orders(), it -> it.kind().equals(kind)), kind);
         }
     }

@@ -100,6 +100,13 @@ class MetricsExporterTest {
     }
 
     @Test
+    void aDisableCountsAsAnOverride() {
+        status.add("orders", JsonParser.parseString("[{kind: disable, system: ip, group: x}]"));
+
+        assertThat(scrape("")).contains("flip_orders{kind=\"disable\"} 1");
+    }
+
+    @Test
     void wrongTokensHaveACounter() {
         assertThat(scrape("").lines()).contains("flip_http_wrong_tokens_total 200.0");
     }

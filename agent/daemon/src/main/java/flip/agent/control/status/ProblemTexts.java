@@ -202,6 +202,11 @@ final class ProblemTexts {
                     .withRemedy("Run `" + undo(order) + "`, because the next failure would be an outage. If the work"
                             + " goes on, repeat the drain with a time limit, such as `--for 8h`.");
         }
+        if (code == ProblemCode.DISABLE_FORGOTTEN) {
+            return Problem.of(code, "off for more than a day: " + sentence)
+                    .withRemedy("Run `" + undo(order) + "`. If it must stay off, repeat `flip disable` with a time"
+                            + " limit, such as `--for 7d`, or remove it from the configuration.");
+        }
         return switch (order.kind()) {
             case PAUSE -> Problem.of(code, "NOTHING FAILS OVER: " + sentence);
             case REBOOT ->
