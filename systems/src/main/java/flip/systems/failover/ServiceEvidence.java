@@ -36,8 +36,10 @@ final class ServiceEvidence {
     /** What is known from earlier plans, and from owners that lack some of their groups. */
     private final Map<DataGroupName, Moment> byGroup = new TreeMap<>();
 
+    /** When each server was first seen to act on {@link #plan}. One that was cut off gets it long after this one. */
+    private final Map<ServerId, Moment> plannedAt = new TreeMap<>();
+
     private Plan plan;
-    private Moment plannedAt = Moment.NEVER;
     private Moment sampledAt = Moment.NEVER;
     private Moment validFrom = Moment.NEVER;
 
@@ -53,7 +55,7 @@ final class ServiceEvidence {
             sampleOthers();
             plan.groups().values().forEach(placed -> lastHeld(placed).ifPresent(at -> note(placed, at)));
             plan = node.plan();
-            plannedAt = now;
+            plannedAt.clear();
             byOwner.clear();
             byGroup.keySet().retainAll(plan.groups().keySet());
         }
@@ -112,9 +114,13 @@ final class ServiceEvidence {
                     && plan.view().isUp(id, member.incarnation())
                     && member.epoch() == plan.epoch()
                     && Math.max(member.settled(), member.releaseProgress().epoch()) == plan.epoch();
-            if (speaksOfPlan && member.flags().contains(Header.Flag.DATA_MISSING)) {
-                sampleIncomplete(id, member);
-            } else if (speaksOfPlan) {
+            if (!speaksOfPlan) {
+                return;
+            }
+            Moment planned = plannedAt.computeIfAbsent(id, it -> node.lastStep());
+            if (member.flags().contains(Header.Flag.DATA_MISSING)) {
+                sampleIncomplete(id, member, planned);
+            } else {
                 byOwner.put(id, member.statedAfter());
             }
         });
@@ -124,10 +130,10 @@ final class ServiceEvidence {
      * A server names a group that it lacks only after {@link Reconciler#OUTAGE_GRACE}. So if its list does not have a
      * group, that group was held within that time, unless the server has only just been given it.
      */
-    private void sampleIncomplete(ServerId owner, MemberStatus member) {
+    private void sampleIncomplete(ServerId owner, MemberStatus member, Moment planned) {
         OverdueGroups overdue = member.overdueGroups();
         Moment at = member.statedAfter().minus(Reconciler.OUTAGE_GRACE);
-        if (overdue.indexes().size() == OverdueGroups.MAX_GROUPS || at.isBefore(plannedAt)) {
+        if (overdue.indexes().size() == OverdueGroups.MAX_GROUPS || at.isBefore(planned)) {
             return;
         }
         int index = 0;

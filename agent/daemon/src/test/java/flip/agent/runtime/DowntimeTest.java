@@ -3,8 +3,11 @@ package flip.agent.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.agent.api.Failover;
+import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Message;
+import flip.membership.protocol.Moment;
 import flip.systems.catalog.Order;
+import flip.systems.event.Event;
 import flip.systems.status.NodeStatus;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -110,6 +113,24 @@ class DowntimeTest {
         cluster.undo(Order.Kind.DRAIN);
 
         assertThat(cluster.server("b").only().gapText()).startsWith("no owner for about");
+    }
+
+    /** For two seconds after it gets the view, b does not yet name the address as one that it lacks. */
+    @Test
+    void aSuccessorThatGotTheViewLateIsNotTakenToHaveHeldTheAddress() {
+        TrackedCluster cluster = new TrackedCluster(1);
+        cluster.server("b").aliveTime = Duration.ofSeconds(8);
+        cluster.server("b").pausedUntil = cluster.now().plus(Duration.ofMillis(700));
+        cluster.server("a").step(new Event.Checked("s", Fitness.UNFIT, "no carrier"));
+        cluster.runFor(Duration.ofMillis(100));
+        Moment released = cluster.now();
+        cluster.runFor(3);
+
+        cluster.server("a").step(new Event.Checked("s", Fitness.FIT, ""));
+        cluster.runFor(10);
+
+        long outage = cluster.server("a").acquiredAt.since(released).toMillis();
+        assertThat(cluster.server("c").failovers.lastEntry().getValue().gapMs()).isGreaterThanOrEqualTo(outage);
     }
 
     @Test
