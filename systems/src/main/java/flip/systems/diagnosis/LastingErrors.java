@@ -40,7 +40,7 @@ final class LastingErrors {
     static final Duration REBOOT_DELAY = Duration.ofMinutes(10);
 
     /** An error that returns within this time is flapping. */
-    private static final Duration FLAP_WINDOW = Duration.ofMinutes(2);
+    static final Duration FLAP_WINDOW = Duration.ofMinutes(2);
 
     /** Time by which a change may come early, to share the alert of another one. */
     private static final Duration GROUP_WINDOW = Duration.ofSeconds(10);
@@ -132,11 +132,12 @@ final class LastingErrors {
         standIns.retainAll(lasting);
         for (Verdict level : List.of(Verdict.CRITICAL, Verdict.DEGRADED)) {
             if (hasLasted(level, now) && lasting.stream().noneMatch(it -> explains(it, level))) {
-                List<ProblemId> chosen = unexcused.stream()
-                        .filter(it -> explains(it, level) && !awaitsOutage(it, now))
-                        .toList();
-                lasting.addAll(chosen);
-                standIns.addAll(chosen);
+                for (ProblemId id : unexcused) { // An outage comes before its symptoms, which then need not wait.
+                    if (explains(id, level) && !awaitsOutage(id, now)) {
+                        lasting.add(id);
+                        standIns.add(id);
+                    }
+                }
             }
         }
         return ImmutableSortedSet.copyOf(lasting);

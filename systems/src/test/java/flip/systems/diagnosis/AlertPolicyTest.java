@@ -97,6 +97,15 @@ class AlertPolicyTest {
     }
 
     @Test
+    void anOutageThatBeginsJustAfterItsCauseIsToldTogetherWithIt() {
+        during(2, UNFIT);
+
+        assertThat(during(100, UNFIT, UNSERVED))
+                .extracting(Alert::errors)
+                .containsExactly(ImmutableSortedSet.of(UNFIT.id(), UNSERVED.id().forAlerts()));
+    }
+
+    @Test
     void errorsThatAlternateAreToldOnce() {
         List<Alert> alerts = new ArrayList<>();
         for (int round = 0; round < 10; round++) {
