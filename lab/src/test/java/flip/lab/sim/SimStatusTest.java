@@ -467,7 +467,7 @@ class SimStatusTest {
                         "I23",
                         Mutant.of(
                                 policy,
-                                "if (!withoutSymptoms(errors).equals(withoutSymptoms(told))) {",
+                                "if (hasSpread || !withoutSymptoms(errors).equals(withoutSymptoms(told))) {",
                                 "if (told.isEmpty()) {"),
                         () -> brokenBy(SimStatusTest::witnessFailsBesideADeadStandby)),
                 new Control(

@@ -18,7 +18,7 @@ public record Alert(
     public enum News {
         /** They have not changed since the last alert, so this one only reports failovers. */
         NONE,
-        /** They differ from those of the last alert that was delivered. */
+        /** They differ from those of the last alert that was delivered, or an outage has spread to further data. */
         CHANGED,
         /** They are the same as a day ago. */
         REMINDER,

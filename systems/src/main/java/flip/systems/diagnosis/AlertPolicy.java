@@ -9,6 +9,7 @@ import com.google.common.collect.Sets;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.RateLimit;
 import flip.membership.protocol.ServerId;
+import flip.systems.catalog.DatumName;
 import flip.systems.diagnosis.Alert.News;
 import flip.systems.placement.MoveCause;
 import java.time.Duration;
@@ -23,9 +24,9 @@ import java.util.stream.Stream;
  * Decides when a server sends an alert.
  *
  * <p>An alert is due when the {@link LastingErrors} differ from those of the last alert that was <em>delivered</em>,
- * once a day while there are any, and after each unplanned move to this server. Comparing with what was delivered,
- * rather than with what was seen before, means that nothing is lost to a failed send, to the rate limit or to a
- * restart: the difference is simply still there at the next chance.
+ * when an outage has spread to further data, once a day while there are errors, and after each unplanned move to this
+ * server. Comparing with what was delivered, rather than with what was seen before, means that nothing is lost to a
+ * failed send, to the rate limit or to a restart: the difference is simply still there at the next chance.
  *
  * <p>So that one incident makes one alert, three things are no news: an error that the last alert has named before it
  * had lasted, the changing symptoms of an outage, and further moves away from a service that is known to flap.
@@ -75,6 +76,7 @@ public final class AlertPolicy {
     private final ServerId self;
     private final RateLimit rate = new RateLimit(RATE_INTERVAL, BURST);
     private final LastingErrors lasting;
+    private final OutageExtent extent;
     private final List<Long> untold;
 
     /** Ids of the moves in the last call of {@link #check}, so that no move is reported twice. */
@@ -89,6 +91,7 @@ public final class AlertPolicy {
     private Set<ProblemId> named = ImmutableSet.of();
 
     private Set<ProblemId> namedInFlight = ImmutableSet.of();
+    private Set<DatumName> unservedInFlight = ImmutableSet.of();
     private Optional<Alert> inFlight = Optional.empty();
 
     /** Pause after the latest failed send; zero if the last send has succeeded. */
@@ -114,6 +117,7 @@ public final class AlertPolicy {
         this.self = self;
         told = ImmutableSortedSet.copyOf(Collections2.transform(memory.errors(), ProblemId::forAlerts));
         lasting = new LastingErrors(now, told);
+        extent = new OutageExtent(now);
         // The age comes from the time of day, so it may be negative or huge if somebody has set the clock.
         toldAt = now.minus(age.isNegative() ? Duration.ZERO : Comparators.min(age, REMINDER_INTERVAL));
         untold = new ArrayList<>(memory.untold());
@@ -129,13 +133,15 @@ public final class AlertPolicy {
         ImmutableSortedSet<ProblemId> errors = lasting.update(now, diagnosis);
         named = ImmutableSet.copyOf(Sets.filter(named, lasting::isRecent));
         told = ImmutableSortedSet.copyOf(Sets.union(told, Sets.intersection(named, errors)));
+        Set<DatumName> unserved = extent.update(now, diagnosis);
         count(moves);
-        Optional<Finding> headline = headline(diagnosis, errors);
+        Optional<Finding> headline = headline(now, diagnosis, errors);
+        boolean hasSpread = headline.filter(it -> extent.isUntold(now, it)).isPresent();
         // An all-clear would be false while an error is present that has not lasted yet. Any other alert needs an
         // error that is present now, because its subject is worded from the status.
         boolean canTell = errors.isEmpty() ? lasting.isCalm(now) : headline.isPresent();
         boolean isRetry = !retryDelay.isZero();
-        News news = canTell ? news(now, errors, isRetry && untold.isEmpty()) : News.NONE;
+        News news = canTell ? news(now, errors, hasSpread, isRetry && untold.isEmpty()) : News.NONE;
         if (inFlight.isPresent()
                 || (news == News.NONE && untold.isEmpty())
                 || (isRetry ? retryAt.isAfter(now) : !rate.tryAcquire(now))) {
@@ -143,6 +149,7 @@ public final class AlertPolicy {
         }
         isInFlightAlarming = news == News.NONE && lasting.hasErrors();
         namedInFlight = namedBy(diagnosis, errors);
+        unservedInFlight = unserved;
         inFlight = Optional.of(new Alert(
                 news,
                 news == News.NONE ? told : errors,
@@ -157,6 +164,7 @@ public final class AlertPolicy {
         inFlight = Optional.empty();
         if (alert.news() != News.NONE) {
             told = alert.errors();
+            extent.noteTold(now, unservedInFlight);
         }
         toldAt = now;
         named = namedInFlight;
@@ -189,11 +197,11 @@ public final class AlertPolicy {
      * @param isOwed whether the last send has failed. Then something is sent even if the fault has ended meanwhile,
      *     because the operator has not heard of it
      */
-    private News news(Moment now, ImmutableSortedSet<ProblemId> errors, boolean isOwed) {
+    private News news(Moment now, ImmutableSortedSet<ProblemId> errors, boolean hasSpread, boolean isOwed) {
         if (errors.isEmpty()) {
             return told.isEmpty() && !isOwed && !hasAlarmed ? News.NONE : News.ALL_CLEAR;
         }
-        if (!withoutSymptoms(errors).equals(withoutSymptoms(told))) {
+        if (hasSpread || !withoutSymptoms(errors).equals(withoutSymptoms(told))) {
             return News.CHANGED;
         }
         return isOwed || !toldAt.plus(REMINDER_INTERVAL).isAfter(now) ? News.REMINDER : News.NONE;
@@ -248,7 +256,7 @@ public final class AlertPolicy {
      * Chooses what a reader who sees only the subject must know: the worst error, and an outage before its cause. Among
      * equals, one that is new comes first, and then one that does not follow from another.
      */
-    private Optional<Finding> headline(Diagnosis diagnosis, Set<ProblemId> errors) {
+    private Optional<Finding> headline(Moment now, Diagnosis diagnosis, Set<ProblemId> errors) {
         if (errors.isEmpty()) {
             return Optional.empty();
         }
@@ -259,7 +267,8 @@ public final class AlertPolicy {
                 .filter(it -> errors.contains(it.id().forAlerts()) && !(it.detail() instanceof Finding.Detail.Omitted))
                 .min(Comparator.comparing((Finding it) -> it.code().severity())
                         .thenComparing(it -> !it.code().isOutage())
-                        .thenComparing(it -> told.contains(it.id().forAlerts())));
+                        .thenComparing(it -> told.contains(it.id().forAlerts()))
+                        .thenComparing(it -> !extent.isUntold(now, it)));
     }
 
     private static Set<Long> ids(List<Move> moves) {

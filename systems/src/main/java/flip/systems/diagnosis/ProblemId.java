@@ -4,8 +4,8 @@ import java.util.Comparator;
 import java.util.stream.Stream;
 
 /**
- * What makes two findings the same problem, as far as alerts go. It leaves out the reason and the address, so that
- * neither a new error text nor a further address of the same system causes another alert.
+ * What makes two findings the same problem, as far as alerts go. It leaves out the reason and the address, so that a
+ * new error text causes no further alert. {@link OutageExtent} notices when an outage spreads within a system.
  *
  * @param server id of the server; empty if the problem is about none
  * @param system name of the system; empty if the problem is about none

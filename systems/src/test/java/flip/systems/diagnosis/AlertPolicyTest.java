@@ -106,6 +106,25 @@ class AlertPolicyTest {
     }
 
     @Test
+    void anOutageThatSpreadsToAnotherAddressOfItsSystemIsToldAgain() {
+        Finding second = UNSERVED.about(new DatumName("ip", "y"));
+        assertThat(during(100, UNSERVED)).hasSize(1);
+        assertThat(during(20, UNSERVED, second)).isEmpty();
+        assertThat(during(20, UNSERVED)).isEmpty();
+
+        moves.add(move(2, MoveCause.DATUM_FAILED, OTHER, SELF));
+        assertThat(during(1000, UNSERVED, second))
+                .extracting(Alert::headline)
+                .containsExactly(Optional.empty(), Optional.of(second));
+
+        assertThat(during(20, UNSERVED)).isEmpty();
+        assertThat(during(100, UNSERVED, second)).isEmpty();
+        restart(Duration.ZERO);
+        assertThat(during(5)).isEmpty();
+        assertThat(during(100, UNSERVED, second)).isEmpty();
+    }
+
+    @Test
     void errorsThatAlternateAreToldOnce() {
         List<Alert> alerts = new ArrayList<>();
         for (int round = 0; round < 10; round++) {
