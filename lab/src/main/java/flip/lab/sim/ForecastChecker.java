@@ -95,7 +95,8 @@ final class ForecastChecker {
     private Optional<Forecaster> forecaster(SimHost host) {
         return cluster.proposer()
                 .inForce(host)
-                .flatMap(document -> host.status().map(it -> new Forecaster(document, it.view(), Observations.of(it))));
+                .flatMap(document ->
+                        host.status().map(it -> new Forecaster(document, it.view(), Observations.of(it, List.of()))));
     }
 
     private Optional<Forecast> dryRun(SimHost host, UnaryOperator<DocumentDraft> change) {

@@ -4,16 +4,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableList;
 import flip.lab.check.Violation;
+import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
 import flip.membership.protocol.Witness;
 import flip.mutant.Mutant;
+import flip.systems.catalog.DatumName;
 import flip.systems.catalog.FailbackPolicy;
 import flip.systems.catalog.Order;
 import flip.systems.catalog.SystemSpec;
+import flip.systems.forecast.Forecast;
+import flip.systems.forecast.Forecaster;
+import flip.systems.forecast.Observations;
+import flip.systems.status.AddressPings;
+import flip.systems.status.NodeStatus;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -121,6 +130,25 @@ class SimForecastTest {
         control.mutant().checkQuotes();
 
         assertThat(control.run().get()).isEmpty();
+    }
+
+    /** The simulator sends no pings to addresses, so the silence is made up. */
+    @Test
+    void anAddressThatDoesNotAnswerIsNotServedUntilItMoves() {
+        SimFixture sim = new Stage(3, Witness.NONE).sim;
+        NodeStatus status = sim.host("c").status().orElseThrow();
+        DatumName address = new DatumName("lock", "x");
+        ServerId owner = sim.cluster().holds().of(address).iterator().next().server();
+        Forecaster forecaster = new Forecaster(
+                sim.cluster().proposer().inForce(sim.host("c")).orElseThrow(),
+                status.view(),
+                Observations.of(
+                        status, List.of(new AddressPings.Silence(address, owner, ImmutableList.of(status.self())))));
+
+        assertThat(forecaster.ifFailed(Set.of(status.self())).unserved())
+                .containsOnlyKeys(address)
+                .allSatisfy((name, it) -> assertThat(it.service()).isEqualTo(Forecast.Service.NO_ANSWER));
+        assertThat(forecaster.ifFailed(Set.of(owner)).isServed()).isTrue();
     }
 
     @ParameterizedTest

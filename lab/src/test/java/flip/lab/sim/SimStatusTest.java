@@ -222,7 +222,7 @@ class SimStatusTest {
             for (SimHost host : stage.cluster.hosts()) {
                 NodeStatus status = host.status().orElseThrow();
                 Forecaster forecaster =
-                        new Forecaster(stage.monitor.document(), status.view(), Observations.of(status));
+                        new Forecaster(stage.monitor.document(), status.view(), Observations.of(status, List.of()));
                 assertThat(forecaster.ifFailed(Set.of()).unserved())
                         .as("%s at %s", host.id(), stage.cluster.elapsed())
                         .containsOnlyKeys(broken);

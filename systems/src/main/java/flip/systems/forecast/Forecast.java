@@ -26,6 +26,8 @@ public record Forecast(Votes votes, boolean isPaused, ImmutableSortedMap<DatumNa
         NO_SERVER,
         /** It would be held, but only where the service is dead. */
         UNHEALTHY,
+        /** It would stay on a server where it no longer answers the pings of the others. */
+        NO_ANSWER,
         /** It would be given to a server that has already failed to acquire it. */
         FAILED,
         /** It follows an election, and flip cannot know whether another candidate would win. */

@@ -152,6 +152,9 @@ public record Forecaster(ClusterSpec document, View view, Observations observed)
                     .allMatch(it -> Leadership.lacksLock(spec, view, it) || Primaries.lacksRole(spec, view, it))) {
                 return awaited(spec);
             }
+            if (observed.unanswered().get(name).containsAll(healthy)) {
+                return Service.NO_ANSWER;
+            }
             boolean hasFailed = healthy.stream()
                     .allMatch(it -> from.contains(it)
                             ? observed.missing().contains(name)

@@ -3,6 +3,7 @@ package flip.systems.forecast;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.ImmutableSetMultimap;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Maps;
 import flip.membership.protocol.ServerConditions;
@@ -12,7 +13,9 @@ import flip.membership.witness.WitnessStatus;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DatumName;
 import flip.systems.placement.Move;
+import flip.systems.status.AddressPings;
 import flip.systems.status.NodeStatus;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -25,6 +28,7 @@ import java.util.Optional;
  * @param witness empty if there is none, or if it is assumed to work
  * @param holders servers that are known to hold each datum
  * @param missing data that their owners should have acquired by now, or that have failed and found no new holder
+ * @param unanswered addresses that no longer answer the pings of the other servers, each with its holder
  */
 public record Observations(
         ServerId self,
@@ -33,9 +37,10 @@ public record Observations(
         ImmutableMap<ServerId, ServerConditions> unagreed,
         Optional<WitnessStatus> witness,
         ImmutableMap<DatumName, ImmutableList<ServerId>> holders,
-        ImmutableSet<DatumName> missing) {
+        ImmutableSet<DatumName> missing,
+        ImmutableSetMultimap<DatumName, ServerId> unanswered) {
 
-    public static Observations of(NodeStatus status) {
+    public static Observations of(NodeStatus status, List<AddressPings.Silence> silences) {
         ImmutableMap.Builder<DatumName, ImmutableList<ServerId>> holders = ImmutableMap.builder();
         ImmutableSet.Builder<DatumName> missing = ImmutableSet.builder();
         status.systems().forEach((name, system) -> {
@@ -60,7 +65,10 @@ public record Observations(
                 unagreed.buildOrThrow(),
                 status.witness(),
                 holders.buildKeepingLast(),
-                missing.build());
+                missing.build(),
+                silences.stream()
+                        .collect(ImmutableSetMultimap.toImmutableSetMultimap(
+                                AddressPings.Silence::datum, AddressPings.Silence::owner)));
     }
 
     /** While flip tries a failing group on one server after the other, the present owner is seldom overdue yet. */
@@ -83,7 +91,8 @@ public record Observations(
                 ImmutableMap.of(),
                 Optional.empty(),
                 Move.ofAll(document, view).stream().collect(ImmutableMap.toImmutableMap(Move::datum, Move::to)),
-                ImmutableSet.of());
+                ImmutableSet.of(),
+                ImmutableSetMultimap.of());
     }
 
     ImmutableList<ServerId> holders(DatumName datum) {

@@ -46,6 +46,7 @@ public record Unserved(String system, String datum, String reason, String detail
             case PAUSED -> "flip is paused";
             case NO_SERVER -> "no server can hold it";
             case UNHEALTHY -> holders + (outcome.to().size() == 1 ? " is" : " are") + " unhealthy";
+            case NO_ANSWER -> "it does not answer pings on " + holders;
             case FAILED -> "it has failed on " + holders;
             case NEXT_LEADER ->
                 "it waits for the next leader of "

@@ -38,7 +38,6 @@ import flip.membership.protocol.ServerId;
 import flip.systems.Node;
 import flip.systems.event.Event;
 import flip.systems.forecast.Forecaster;
-import flip.systems.forecast.Observations;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -110,8 +109,8 @@ public final class DefaultAdminService implements AdminService {
     @Override
     public String plan(List<String> down, List<String> up) {
         NodeSnapshot snapshot = gateway.running().snapshot();
-        Observations observed = Observations.of(snapshot.status().get());
-        return PlanPreview.of(new Forecaster(snapshot.clusterSpec(), snapshot.view(), observed), down, up)
+        return PlanPreview.of(
+                        new Forecaster(snapshot.clusterSpec(), snapshot.view(), snapshot.observations()), down, up)
                 .toJson();
     }
 

@@ -184,7 +184,7 @@ public final class NodeGateway implements ClusterAccess {
 
     @Override
     public Observations observations() {
-        return Observations.of(running().snapshot().status().get());
+        return running().snapshot().observations();
     }
 
     @Override

@@ -8,6 +8,7 @@ import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
+import flip.systems.forecast.Observations;
 import flip.systems.health.HostFacts;
 import flip.systems.status.AddressPings;
 import flip.systems.status.NodeStatus;
@@ -55,6 +56,11 @@ public record NodeSnapshot(
             ImmutableSetMultimap<ServerId, ServerId> brokenPaths,
             Map<ServerId, String> versions,
             Duration generationAge) {}
+
+    /** Returns what a forecast needs to know beyond the view. */
+    public Observations observations() {
+        return Observations.of(status.get(), probes.silences());
+    }
 
     public Duration age() {
         return Duration.ofNanos(System.nanoTime() - nanos);
