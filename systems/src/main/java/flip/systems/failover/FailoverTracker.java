@@ -901,7 +901,9 @@ public final class FailoverTracker {
                 acquiredHere = skip(acquiredHere, HoldingState.ALIVE);
                 return acquiredHere == data.size();
             }
+            // A server that already has a later view may lack nothing only because that view has taken the data away.
             if (owner == null
+                    || owner.epoch() != plan.epoch()
                     || Math.max(owner.settled(), owner.releaseProgress().epoch()) != plan.epoch()) {
                 return false;
             }

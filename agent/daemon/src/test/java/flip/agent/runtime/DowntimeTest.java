@@ -133,6 +133,26 @@ class DowntimeTest {
         assertThat(cluster.server("c").failovers.lastEntry().getValue().gapMs()).isGreaterThanOrEqualTo(outage);
     }
 
+    /** The arbiter misses a view, and first hears from b that it lacks nothing, which is true only of that view. */
+    @Test
+    void aSuccessorThatHasLostTheAddressAgainIsNotTakenToHaveAcquiredIt() {
+        TrackedCluster cluster = new TrackedCluster(1);
+        cluster.server("b").aliveTime = Duration.ofSeconds(8);
+        cluster.server("a").step(new Event.Checked("s", Fitness.UNFIT, "no carrier"));
+        cluster.runFor(3);
+
+        cluster.server("c").ignores("a", Duration.ofMillis(500));
+        cluster.server("a").step(new Event.Checked("s", Fitness.FIT, ""));
+        cluster.runFor(Duration.ofMillis(6));
+        cluster.server("b").step(new Event.Checked("s", Fitness.UNFIT, "no carrier")); // So b writes to c at once.
+        cluster.runFor(10);
+
+        assertThat(cluster.server("c").failovers.values())
+                .filteredOn(it -> it.to().contains("b"))
+                .extracting(Failover::gapMs)
+                .containsOnlyNulls();
+    }
+
     @Test
     void theTimeForWhichAnAddressIsDisabledIsNoDowntime() {
         TrackedCluster cluster = new TrackedCluster(1);
