@@ -236,19 +236,11 @@ final class DeadPortTrial {
     }
 
     private Report report(Optional<Violation> violation) {
-        return new Report(
-                simulation.seed(),
+        return Report.of(
+                cluster,
+                cluster.simConfig(),
                 violation,
-                simulation.trace().hash(),
-                cluster.elapsed(),
-                cluster.hosts().size(),
                 0,
-                cluster.hosts().stream().mapToLong(SimHost::steps).sum(),
-                cluster.network().sent(),
-                cluster.checks().chosenViews().count(),
-                0,
-                0,
-                cluster.checks().count(),
                 Availability.Summary.EMPTY,
                 ImmutableSet.of(Fault.DEAD_PORT),
                 ImmutableMap.of(Fault.DEAD_PORT, deadPorts));

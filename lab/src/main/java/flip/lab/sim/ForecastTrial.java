@@ -181,19 +181,11 @@ final class ForecastTrial {
     }
 
     private Report report(Optional<Violation> violation) {
-        return new Report(
-                simulation.seed(),
+        return Report.of(
+                cluster,
+                cluster.simConfig(),
                 violation,
-                simulation.trace().hash(),
-                cluster.elapsed(),
-                cluster.hosts().size(),
-                cluster.hosts().size() - cluster.simConfig().voters().size(),
-                cluster.hosts().stream().mapToLong(SimHost::steps).sum(),
-                cluster.network().sent(),
-                cluster.checks().chosenViews().count(),
-                0,
-                0,
-                cluster.checks().count() + checker.count(),
+                checker.count(),
                 Availability.Summary.EMPTY,
                 ImmutableSet.of(Fault.CRASH, Fault.ORDERS),
                 ImmutableMap.of(Fault.CRASH, crashes, Fault.ORDERS, orders));

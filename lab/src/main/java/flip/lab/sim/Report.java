@@ -41,4 +41,37 @@ public record Report(
         long checks,
         Availability.Summary availability,
         ImmutableSet<Fault> faults,
-        ImmutableMap<Fault, Long> counts) {}
+        ImmutableMap<Fault, Long> counts) {
+
+    /**
+     * Reads the figures of a cluster at the end of its run.
+     *
+     * @param initial the configuration with which it started
+     * @param ownChecks events that the trial has judged itself
+     */
+    static Report of(
+            Cluster cluster,
+            SimConfig initial,
+            Optional<Violation> violation,
+            long ownChecks,
+            Availability.Summary availability,
+            ImmutableSet<Fault> faults,
+            ImmutableMap<Fault, Long> counts) {
+        return new Report(
+                cluster.simulation().seed(),
+                violation,
+                cluster.simulation().trace().hash(),
+                cluster.elapsed(),
+                cluster.hosts().size(),
+                initial.servers().size() - initial.voters().size(),
+                cluster.hosts().stream().mapToLong(SimHost::steps).sum(),
+                cluster.network().sent(),
+                cluster.checks().chosenViews().count(),
+                cluster.hosts().stream().mapToLong(it -> it.scripts().count()).sum(),
+                cluster.checks().oneLeader().count(),
+                cluster.checks().count() + ownChecks,
+                availability,
+                faults,
+                counts);
+    }
+}

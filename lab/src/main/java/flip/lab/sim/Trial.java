@@ -364,23 +364,11 @@ final class Trial {
     }
 
     private Report report(Optional<Violation> violation) {
-        return new Report(
-                simulation.seed(),
+        return Report.of(
+                cluster,
+                plan.simConfig(),
                 violation,
-                simulation.trace().hash(),
-                cluster.elapsed(),
-                cluster.hosts().size(),
-                (int) plan.simConfig().servers().stream()
-                        .filter(it -> !it.voter())
-                        .count(),
-                cluster.hosts().stream().mapToLong(SimHost::steps).sum(),
-                cluster.network().sent(),
-                cluster.checks().chosenViews().count(),
-                cluster.hosts().stream()
-                        .mapToLong(host -> host.scripts().count())
-                        .sum(),
-                cluster.checks().oneLeader().count(),
-                cluster.checks().count(),
+                0,
                 availability.summary(),
                 chaos.faults(),
                 ImmutableMap.copyOf(chaos.counts()));
