@@ -4,6 +4,7 @@ import flip.membership.Notice;
 import flip.membership.protocol.Fence;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.Message;
+import flip.membership.protocol.Moment;
 import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.DatumName;
@@ -47,6 +48,7 @@ public final class Checks {
                 new StepsInOrder(truth),
                 new OneJob(truth),
                 new SafeLingering(truth),
+                new SafeSuspension(truth),
                 quorum,
                 partition,
                 stability,
@@ -138,9 +140,14 @@ public final class Checks {
         each(invariant -> invariant.exemptionsEnd(server));
     }
 
-    /** The node acquires a datum again, whose connections its driver may have kept. */
-    public void resumes(ServerId server, DatumName datum) {
-        each(invariant -> invariant.resumes(server, datum));
+    /** See {@link Invariant#suspends}. */
+    public void suspends(ServerId server, Run run, NodeStatus status, Moment now) {
+        each(invariant -> invariant.suspends(server, run, status, now));
+    }
+
+    /** See {@link Invariant#resumes}. */
+    public void resumes(ServerId server, Run run, NodeStatus status, Moment now) {
+        each(invariant -> invariant.resumes(server, run, status, now));
     }
 
     /** See {@link Invariant#stillLingers}. */

@@ -4,6 +4,7 @@ import flip.membership.Notice;
 import flip.membership.protocol.Fence;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.Message;
+import flip.membership.protocol.Moment;
 import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.DatumName;
@@ -54,8 +55,11 @@ public interface Invariant {
     /** The reason why that server could not release its data has been over for the guard. */
     default void exemptionsEnd(ServerId server) {}
 
-    /** The node acquires a datum again, whose connections its driver may have kept. */
-    default void resumes(ServerId server, DatumName datum) {}
+    /** The node releases a datum, and lets its driver keep the connections. The moment is on the node's clock. */
+    default void suspends(ServerId server, Run run, NodeStatus status, Moment now) {}
+
+    /** The node asks for {@code alive} or {@code linger} of a datum whose connections its driver may have kept. */
+    default void resumes(ServerId server, Run run, NodeStatus status, Moment now) {}
 
     /**
      * An address is found lingering on that server. This is repeated for as long as it does.

@@ -65,11 +65,13 @@ final class LeaseIsOver implements Invariant {
 
     @Override
     public void running(ServerId server, Run run, NodeStatus status) {
-        if (run.verb() == Verb.ALIVE && isSaidOver(server, status.incarnation())) {
+        if (run.verb() != Verb.DOWN && isSaidOver(server, status.incarnation())) {
             throw new Violation(
                     "I10",
                     server
-                            + " starts alive of "
+                            + " starts "
+                            + run.verb().word()
+                            + " of "
                             + new DatumName(run.system(), run.datum())
                             + " in incarnation "
                             + status.incarnation().number()

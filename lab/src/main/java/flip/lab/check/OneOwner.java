@@ -34,15 +34,6 @@ final class OneOwner implements Invariant {
         }
     }
 
-    /** Connections go on only if no other server has had their address meanwhile. */
-    @Override
-    public void resumes(ServerId server, DatumName datum) {
-        ServerId last = truth.holds().lastOwner(datum).orElse(server);
-        if (isExclusive(truth, datum) && !last.equals(server)) {
-            throw new Violation("I3", server + " resumes the connections of " + datum + ", which " + last + " has had");
-        }
-    }
-
     /** An excuse has ended, so what was held too long counts again. */
     @Override
     public void exemptionsEnd(ServerId server) {

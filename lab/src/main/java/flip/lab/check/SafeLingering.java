@@ -104,6 +104,9 @@ final class SafeLingering implements Invariant {
 
     @Override
     public void passes(ServerId server, Passing passing) {
+        if (passing.isHold()) {
+            return;
+        }
         if (passing.nextHop().equals(server.value())
                 || !formerOwners.containsEntry(passing.name(), passing.nextHop())) {
             throw new Violation(

@@ -81,14 +81,19 @@ final class StepObserver {
     }
 
     /** An {@code alive} that the driver has refused leaves no connections to keep. */
-    private void trackConnections(Core core, Run run) {
+    private void trackConnections(Core core, Run run, NodeStatus status, Moment now) {
         DatumStep step = DatumStep.of(run);
-        if (!core.isSuspended(step.datum())) {
+        if (run.verb() == Verb.LINGER) {
+            if (kept.remove(step.datum()) && holds.of(id, step).isEmpty()) {
+                checks.resumes(id, run, status, now);
+            }
+        } else if (!core.isSuspended(step.datum())) {
             kept.remove(step.datum());
         } else if (run.verb() == Verb.DOWN && holds.of(id, step).isPresent()) {
             kept.add(step.datum());
+            checks.suspends(id, run, status, now);
         } else if (run.verb() == Verb.ALIVE && kept.contains(step.datum())) {
-            checks.resumes(id, step.datum());
+            checks.resumes(id, run, status, now);
         }
     }
 
@@ -102,7 +107,7 @@ final class StepObserver {
             installed = false;
             checks.installed(id, status);
         }
-        requested.forEach(run -> trackConnections(core, run));
+        requested.forEach(run -> trackConnections(core, run, status, now));
         requested.forEach(run -> checks.requested(id, run, status));
         requested.clear();
         List<Run> runs = List.copyOf(begun);
