@@ -134,7 +134,7 @@ public final class Node {
                         .map(remembered -> remembered.possibleHoldings().foreign())
                         .orElse(true),
                 now);
-        holdingsRecorder = new HoldingsRecorder(self, specCache, reconciler.holdings(), reconciler.rollbacks());
+        holdingsRecorder = new HoldingsRecorder(self, specCache, reconciler);
         membership = new Membership(
                 self,
                 version,
@@ -548,7 +548,8 @@ public final class Node {
     /**
      * Returns whether the connections of a datum may outlive its release. That is so if it was released only because
      * the lease ended, until the incarnation ends or a plan takes the datum away. Until then no other server can have
-     * had it, so the connections are still valid if the lease returns (R11, I10).
+     * had it, so the connections are still valid if the lease returns (R11, I10). With {@code linger}, they outlast
+     * both for a few seconds (I29).
      */
     public boolean isSuspended(DatumName name) {
         return reconciler.isSuspended(name);

@@ -54,6 +54,11 @@ public final class Holds {
         lingering.put(server, step, hold);
     }
 
+    /** A {@code linger} starts for a suspended address, which may be on the host again from now on. */
+    public void resume(ServerId server, DatumStep step, Incarnation incarnation) {
+        lingering.put(server, step, new Hold(server, step, incarnation));
+    }
+
     /** Returns the addresses that linger on that server. */
     public Map<DatumStep, Hold> lingering(ServerId server) {
         return Collections.unmodifiableMap(lingering.row(server));

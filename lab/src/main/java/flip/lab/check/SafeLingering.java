@@ -16,6 +16,8 @@ import flip.systems.event.Passing;
 import flip.systems.event.Run;
 import flip.systems.status.NodeStatus;
 import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -45,6 +47,8 @@ final class SafeLingering implements Invariant {
 
     private final SetMultimap<DatumName, String> formerOwners = TreeMultimap.create();
 
+    private final Map<ServerId, PersistentState> stateFiles = new TreeMap<>();
+
     SafeLingering(GroundTruth truth) {
         this.truth = truth;
     }
@@ -71,6 +75,7 @@ final class SafeLingering implements Invariant {
         }
         limits.put(server, step, spec.supervision().linger());
         formerOwners.put(step.datum(), server.value());
+        requireListed(server, step);
     }
 
     @Override
@@ -116,15 +121,17 @@ final class SafeLingering implements Invariant {
 
     @Override
     public void durable(ServerId server, PersistentState state) {
-        for (DatumStep step : truth.holds().lingering(server).keySet()) {
-            boolean isListed = state.possibleHoldings().parts().stream()
-                    .flatMap(part ->
-                            Stream.ofNullable(part.data().get(step.datum().system())))
-                    .anyMatch(data -> data.contains(step.datum().datum()));
-            if (!isListed) {
-                throw new Violation(
-                        "I24", "%s lingers on %s, which its state file does not list".formatted(server, step));
-            }
+        stateFiles.put(server, state);
+        truth.holds().lingering(server).keySet().forEach(step -> requireListed(server, step));
+    }
+
+    private void requireListed(ServerId server, DatumStep step) {
+        boolean isListed = Stream.ofNullable(stateFiles.get(server))
+                .flatMap(state -> state.possibleHoldings().parts().stream())
+                .flatMap(part -> Stream.ofNullable(part.data().get(step.datum().system())))
+                .anyMatch(data -> data.contains(step.datum().datum()));
+        if (!isListed) {
+            throw new Violation("I24", "%s lingers on %s, which its state file does not list".formatted(server, step));
         }
     }
 

@@ -12,6 +12,8 @@ import flip.systems.event.LastWillMessages;
 import flip.systems.event.Run;
 import flip.systems.reconciler.DriverLease;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
 /**
@@ -43,6 +45,9 @@ final class Driver {
 
     /** Everything that this process holds, or may hold. */
     private final SimDriverHoldings has;
+
+    /** Things that this process has acquired, and whose connections it may therefore have kept after their release. */
+    private final Set<DatumStep> connected = new TreeSet<>();
 
     private final DriverRuns runs;
 
@@ -171,12 +176,13 @@ final class Driver {
             runs.unheard(run);
             return false;
         }
-        if (run.verb() == Verb.LINGER && !(process.is(SimDriverPhase.READY) && has.contains(DatumStep.of(run)))) {
+        boolean resumes = run.verb() == Verb.LINGER && !has(DatumStep.of(run));
+        if (resumes && !(process.is(SimDriverPhase.READY) && connected.contains(DatumStep.of(run)))) {
             runs.fail(run, "the address is not here any more");
             return false;
         }
         Moment now = clock.at(simulation.nowNanos());
-        if (run.verb() == Verb.ALIVE) {
+        if (run.verb() == Verb.ALIVE || resumes) {
             DriverLease lease = simEnvironment.leaseOf(run.system(), now, quorumLease);
             if (untold > 0 || !lease.until().isAfter(now)) {
                 runs.unleased(run);
@@ -195,8 +201,11 @@ final class Driver {
 
     private void begin(Run run) {
         will.agentSpeaks();
-        if (run.verb() == Verb.ALIVE) {
+        if (run.verb() != Verb.DOWN) {
             has.add(DatumStep.of(run));
+        }
+        if (run.verb() == Verb.ALIVE) {
+            connected.add(DatumStep.of(run));
         }
         scripts.run(run);
         leases.lookLater();
@@ -339,6 +348,7 @@ final class Driver {
     private void forgetAll() {
         process.enters(SimDriverPhase.GONE);
         has.leave();
+        connected.clear();
         leases.clear();
         will.forget();
     }

@@ -243,6 +243,8 @@ final class Scripts {
         if (work.run.verb() == Verb.LINGER && work.end == End.SUCCESS) {
             if (holds.of(server, work.step()).isPresent()) {
                 holds.linger(server, work.step());
+            }
+            if (holds.lingering(server).containsKey(work.step())) {
                 lingerListener.accept(work.step());
             } else {
                 work.end = End.FAILURE;

@@ -226,7 +226,7 @@ final class SimWorld implements World {
 
     /**
      * Returns the server to which the node has last asked to pass the packets of an address, unless it has stopped
-     * that.
+     * that. The name is empty while it holds them.
      */
     Optional<String> passesTo(DatumName name) {
         return Optional.ofNullable(passes.get(name))

@@ -28,6 +28,9 @@ final class StepObserver {
     /** Data whose connections a driver may have kept after their release. */
     private final Set<DatumName> kept = new TreeSet<>();
 
+    /** Things whose {@code alive} has begun, and whose {@code down} was not requested since. */
+    private final Set<DatumStep> acquired = new TreeSet<>();
+
     private boolean installed;
 
     StepObserver(ServerId id, Checks checks, Holds holds) {
@@ -54,6 +57,7 @@ final class StepObserver {
     /** The node is gone. */
     void forgets() {
         kept.clear();
+        acquired.clear();
         requested.clear();
         begun.clear();
     }
@@ -75,7 +79,10 @@ final class StepObserver {
     /** A run begins, for a node with that status. */
     void begun(Run run, NodeStatus status) {
         if (run.verb() == Verb.ALIVE) {
+            acquired.add(DatumStep.of(run));
             holds.begin(id, DatumStep.of(run), status.incarnation());
+        } else if (run.verb() == Verb.LINGER && holds.of(id, DatumStep.of(run)).isEmpty()) {
+            holds.resume(id, DatumStep.of(run), status.incarnation());
         }
         checks.running(id, run, status);
     }
@@ -83,17 +90,21 @@ final class StepObserver {
     /** An {@code alive} that the driver has refused leaves no connections to keep. */
     private void trackConnections(Core core, Run run, NodeStatus status, Moment now) {
         DatumStep step = DatumStep.of(run);
-        if (run.verb() == Verb.LINGER) {
-            if (kept.remove(step.datum()) && holds.of(id, step).isEmpty()) {
-                checks.resumes(id, run, status, now);
+        boolean isSuspended = core.isSuspended(step.datum());
+        if (run.verb() == Verb.DOWN) {
+            // A driver whose lease has ended has suspended the address by itself.
+            boolean wasHeld = acquired.remove(step) || holds.of(id, step).isPresent();
+            if (isSuspended) {
+                checks.suspends(id, run, status, now);
             }
-        } else if (!core.isSuspended(step.datum())) {
-            kept.remove(step.datum());
-        } else if (run.verb() == Verb.DOWN && holds.of(id, step).isPresent()) {
-            kept.add(step.datum());
-            checks.suspends(id, run, status, now);
-        } else if (run.verb() == Verb.ALIVE && kept.contains(step.datum())) {
+            if (isSuspended && wasHeld) {
+                kept.add(step.datum());
+            }
+        } else if (run.verb() == Verb.LINGER ? !acquired.contains(step) : isSuspended && kept.contains(step.datum())) {
             checks.resumes(id, run, status, now);
+        }
+        if (!isSuspended) {
+            kept.remove(step.datum());
         }
     }
 

@@ -298,6 +298,30 @@ class MutantControlsTest {
                                 .always(ISOLATION),
                         12),
                 of(
+                        "a suspension that becomes a lingering after its time",
+                        Mutant.of(
+                                "flip.systems.reconciler.KeptConnections",
+                                "now).plus(MAX_STALL);",
+                                "now).plus(MAX_STALL.multipliedBy(10));"),
+                        MutantControlsTest::stalling,
+                        1),
+                of(
+                        "a suspension that the state file forgets",
+                        Mutant.of(
+                                "flip.systems.reconciler.HoldingsRecorder",
+                                "mayLinger.get().forEach(suspended -> add(suspended, byText));",
+                                ""),
+                        MutantControlsTest::stalling,
+                        12),
+                of(
+                        "a suspension that becomes a lingering without a lease",
+                        Mutant.of(
+                                "flip.systems.reconciler.Reconciler",
+                                "isActive(snapshot) && snapshot.mayHold(now, desiredState.self())",
+                                "isActive(snapshot)"),
+                        MutantControlsTest::stalling,
+                        5),
+                of(
                         "a lingering that outlasts its time limit",
                         Mutant.of(
                                 "flip.systems.reconciler.LingeringAddresses",
@@ -331,6 +355,10 @@ class MutantControlsTest {
 
     private static Swarm lingering() {
         return SMALL.only(Fault.ORDERS).always(Fault.LINGER, Fault.ORDERS);
+    }
+
+    private static Swarm stalling() {
+        return SMALL.only(ISOLATION).always(Fault.LINGER, ISOLATION);
     }
 
     private static Swarm slowDisks() {

@@ -5,10 +5,13 @@ import com.google.common.collect.TreeBasedTable;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.ServerState;
+import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Verb;
 import flip.systems.event.Passing;
 import flip.systems.placement.PlacedGroup;
+import flip.systems.placement.Plan;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +25,9 @@ import java.util.stream.Stream;
  *
  * <p>A report counts for one {@code ping_timeout}. If the former owner crashes, the owner therefore soon answers those
  * packets with a reset again, and the clients reconnect instead of waiting for a timeout.
+ *
+ * <p>A former owner that was voted down may only have stalled ({@link KeptConnections}). Until it reports, or its time
+ * is over, the new owner holds the packets. That is noted here as a report without a next hop.
  */
 final class FormerOwners {
     private final DesiredState desiredState;
@@ -34,7 +40,11 @@ final class FormerOwners {
 
     private Moment expiresAt = Moment.FOREVER;
 
-    private record Heard(String nextHop, long connections, Moment until) {}
+    private record Heard(String nextHop, long connections, Moment until) {
+        boolean isHold() {
+            return nextHop.isEmpty();
+        }
+    }
 
     FormerOwners(DesiredState desiredState, Holdings holdings, List<Action> actions) {
         this.desiredState = desiredState;
@@ -57,8 +67,29 @@ final class FormerOwners {
     }
 
     /** Takes the plan that has just come into force. A report may have arrived before it. */
-    void planned(Moment now) {
+    void planned(Moment now, Plan before) {
+        for (PlacedGroup placed : desiredState.plan().ours()) {
+            placed.configuredData().stream()
+                    .map(ConfiguredDatum::name)
+                    .filter(name -> KeptConnections.covers(placed, name))
+                    .forEach(name -> before.owners(name).forEach(former -> holdIfDown(now, name, former)));
+        }
         heard.rowKeySet().forEach(name -> update(now, name));
+    }
+
+    private void holdIfDown(Moment now, DatumName name, ServerId former) {
+        Plan plan = desiredState.plan();
+        // The vote comes a lease and a guard after the server was last heard. This server's own count of the silence
+        // would not do, because servers without a vote seldom ping each other.
+        Moment until = now.minus(plan.timing().longestBinding()).plus(KeptConnections.MAX_STALL);
+        boolean isDown = plan.view()
+                .stateOf(former)
+                .filter(it -> it.state() == ServerState.State.DOWN)
+                .isPresent();
+        if (isDown && until.isAfter(now)) {
+            heard.put(name, former, new Heard("", 0, until));
+            expiresAt = Moment.earlier(expiresAt, until);
+        }
     }
 
     /** Forgets the reports that were not repeated in time. */
@@ -112,6 +143,7 @@ final class FormerOwners {
     Stream<FormerOwner> list() {
         return heard.rowKeySet().stream()
                 .flatMap(name -> heard.row(name).entrySet().stream()
+                        .filter(it -> !it.getValue().isHold())
                         .map(it ->
                                 new FormerOwner(it.getKey(), name, it.getValue().connections())));
     }

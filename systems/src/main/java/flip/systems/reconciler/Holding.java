@@ -87,6 +87,9 @@ public final class Holding {
     /** Whether the datum was working when it had to go, and nothing has run or failed since. */
     private boolean intact;
 
+    /** Whether the {@code alive} that began this holding has succeeded. */
+    private boolean served;
+
     private int aliveFailures;
     private int downFailures;
     private String lastFailure = "";
@@ -227,6 +230,7 @@ public final class Holding {
         repairing = isHeld();
         downFailures = 0;
         reassigned = false;
+        served = false;
         state = HoldingState.ACQUIRING;
         leasedUntil = leaseUntil;
         started(run);
@@ -234,6 +238,10 @@ public final class Holding {
 
     void markReassigned() {
         reassigned = true;
+    }
+
+    boolean wasServed() {
+        return served;
     }
 
     boolean wasReassigned() {
@@ -260,6 +268,14 @@ public final class Holding {
         variants.add(configuredDatum);
         state = HoldingState.UNKNOWN;
         leasedUntil = Moment.NEVER;
+    }
+
+    /** Notes that a suspended address is about to linger. Another server owns it, and need not wait for this one. */
+    void resume(ConfiguredDatum configuredDatum, Moment leaseUntil) {
+        found(configuredDatum);
+        state = HoldingState.LINGERING;
+        leasedUntil = leaseUntil;
+        reassigned = true;
     }
 
     /** Makes the release due, after a running {@code alive} has ended. */
@@ -362,6 +378,7 @@ public final class Holding {
         }
         if (runOutcome instanceof RunOutcome.Succeeded) {
             state = HoldingState.ALIVE;
+            served = true;
             aliveFailures = 0;
             lastFailure = "";
             return RunResult.ACQUIRED;

@@ -139,6 +139,15 @@ public final class Holdings {
         index(holding);
     }
 
+    /** Makes a released address count as held again, because {@code linger} is about to resume its connections. */
+    Holding resume(Holding former, Moment leaseUntil) {
+        Holding holding = findOrAdd(former.configuredDatum(), former.position());
+        holding.setGroup(former.group());
+        holding.resume(former.configuredDatum(), leaseUntil);
+        index(holding);
+        return holding;
+    }
+
     /** Makes the release of a datum due. */
     void release(Moment now, Holding holding) {
         unindex(holding);

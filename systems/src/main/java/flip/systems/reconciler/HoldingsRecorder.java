@@ -18,6 +18,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Adds to each persistent state what this server may hold, which is what it holds now and what the known view assigns
@@ -30,6 +32,7 @@ public final class HoldingsRecorder {
     private final ClusterSpecCache specCache;
     private final Holdings holdings;
     private final Rollbacks rollbacks;
+    private final Supplier<Stream<ConfiguredDatum>> mayLinger;
 
     /** Plans of the states that are on their way to the disk. */
     private final TreeMap<Long, Optional<Plan>> written = new TreeMap<>();
@@ -38,11 +41,12 @@ public final class HoldingsRecorder {
     private Optional<PersistentState> last = Optional.empty();
     private Optional<Plan> durable = Optional.empty();
 
-    public HoldingsRecorder(ServerId self, ClusterSpecCache specCache, Holdings holdings, Rollbacks rollbacks) {
+    public HoldingsRecorder(ServerId self, ClusterSpecCache specCache, Reconciler reconciler) {
         this.self = self;
         this.specCache = specCache;
-        this.holdings = holdings;
-        this.rollbacks = rollbacks;
+        holdings = reconciler.holdings();
+        rollbacks = reconciler.rollbacks();
+        mayLinger = reconciler::mayLinger;
     }
 
     /**
@@ -105,6 +109,7 @@ public final class HoldingsRecorder {
             }
         }
         rollbacks.formerSettings().forEach(former -> add(former, byText));
+        mayLinger.get().forEach(suspended -> add(suspended, byText));
         // An incarnation that is not up acquires nothing, so the plan's data need not be listed for it.
         if (persistentState.knownView().isUp(self, incarnation)) {
             latest.ifPresent(plan -> plan.ours().stream()

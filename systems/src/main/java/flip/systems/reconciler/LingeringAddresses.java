@@ -70,7 +70,7 @@ final class LingeringAddresses {
 
         /** Returns whether the driver has confirmed the request. */
         boolean hasBegun() {
-            return holding.state() == HoldingState.LINGERING;
+            return holding.state() == HoldingState.LINGERING && !holding.isRunning();
         }
     }
 
@@ -91,7 +91,12 @@ final class LingeringAddresses {
      * Returns whether an address that has to go may linger, provided that this server has a lease and is not stopping.
      */
     boolean mayBegin(Holding holding) {
-        if (!holding.isIntact() || !isConfigured(holding) || !isHealthy(holding)) {
+        return holding.isIntact() && isAllowed(holding);
+    }
+
+    /** Returns whether the configuration, the plan and the health of this server let an address linger. */
+    boolean isAllowed(Holding holding) {
+        if (!isConfigured(holding) || !isHealthy(holding)) {
             return false;
         }
         PlacedGroup placed = desiredState.plan().find(holding.name()).orElseThrow();

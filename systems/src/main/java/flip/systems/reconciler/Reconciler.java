@@ -63,6 +63,7 @@ public final class Reconciler {
     private final PendingGroups pendingGroups;
     private final ActiveRuns runs;
     private final LingeringAddresses lingering;
+    private final KeptConnections kept;
     private final FormerOwners formerOwners;
     private final Releaser releaser;
     private final Acquirer acquirer;
@@ -107,8 +108,9 @@ public final class Reconciler {
         healthReporter = new HealthReporter(desiredState, holdings);
         lingering = new LingeringAddresses(desiredState, holdings, rollbacks, healthReporter, actions);
         formerOwners = new FormerOwners(desiredState, holdings, actions);
-        releaser = new Releaser(self, desiredState, holdings, rollbacks, runs, lingering, actions);
         lastWill = new LastWillTracker();
+        kept = new KeptConnections(desiredState, holdings, runs, lingering, lastWill, actions);
+        releaser = new Releaser(self, desiredState, holdings, rollbacks, runs, lingering, kept, actions);
         settlement = new Settlement(desiredState, holdings);
         wantedExclusions = new WantedExclusions(desiredState, holdings, pendingGroups);
         guards = new Guards(desiredState);
@@ -173,7 +175,8 @@ public final class Reconciler {
         holdings.planned(plan);
         rollbacks.planned(before, plan);
         releaser.planned(before, plan);
-        formerOwners.planned(now);
+        kept.planned(before, plan);
+        formerOwners.planned(now, before);
         states.planned();
         pingFormerOwners();
         trigger.change();
@@ -182,6 +185,7 @@ public final class Reconciler {
     /** Notes that this server must not end before it has released everything. */
     public void leave() {
         leaving = true;
+        kept.close();
         if (lingering.isAny()) {
             trigger.change();
         }
@@ -226,6 +230,7 @@ public final class Reconciler {
     /** Releases everything, because the node ends. */
     public void end(long incarnation) {
         ending = true;
+        kept.close();
         releaseAll(incarnation);
     }
 
@@ -333,6 +338,7 @@ public final class Reconciler {
     /** Notes the end of a driver's process. Returns whether it may have sent the last will. */
     public boolean driverEnded(String driver) {
         trigger.change();
+        kept.driverEnded(driver);
         return lastWill.ended(driver);
     }
 
@@ -353,6 +359,7 @@ public final class Reconciler {
 
     /** Returns everything to be done now, in order; nothing when nothing can have changed. */
     public List<Action> reconcile(Moment now, MembershipSnapshot snapshot) {
+        kept.update(now, snapshot.leaseUntil());
         // A report of progress changes nothing that a group waits for here, so it needs no full run.
         if (trigger.isNeeded(now, snapshot) || !settlement.wakeAt().isAfter(now)) {
             reconciliations++;
@@ -407,6 +414,9 @@ public final class Reconciler {
         }
         acquirer.repair(now, snapshot, isActive(snapshot));
         releaser.start(now, snapshot, releasingAll, leaving);
+        if (isActive(snapshot) && snapshot.mayHold(now, desiredState.self())) {
+            kept.startLingering(snapshot.leaseUntil());
+        }
         if (all) {
             guards.update(now, snapshot);
             fences.update(now, desiredState.plan(), snapshot);
@@ -552,6 +562,7 @@ public final class Reconciler {
     /** Moment at which {@link #reconcile} is due, in addition to the end of the lease. */
     public Moment wakeAt() {
         Moment wakeAt = Moment.earlier(trigger.wakeAt(), Moment.earlier(lastWill.wakeAt(), settlement.wakeAt()));
+        wakeAt = Moment.earlier(wakeAt, kept.wakeAt());
         return Moment.earlier(wakeAt, Moment.earlier(lingering.wakeAt(), formerOwners.wakeAt()));
     }
 
@@ -585,7 +596,12 @@ public final class Reconciler {
      * lease returns.
      */
     public boolean isSuspended(DatumName name) {
-        return releaser.isSuspended(name);
+        return releaser.isSuspended(name) || kept.contains(name);
+    }
+
+    /** Returns the released addresses that may begin to linger without another write of the state file. */
+    public Stream<ConfiguredDatum> mayLinger() {
+        return kept.data();
     }
 
     /** Returns the servers, this one included, that are finishing the connections of an address that has moved. */

@@ -48,6 +48,7 @@ final class Releaser {
     private final Rollbacks rollbacks;
     private final ActiveRuns runs;
     private final LingeringAddresses lingering;
+    private final KeptConnections kept;
     private final List<Action> actions;
     private final SuccessorGate successors;
 
@@ -64,6 +65,7 @@ final class Releaser {
             Rollbacks rollbacks,
             ActiveRuns runs,
             LingeringAddresses lingering,
+            KeptConnections kept,
             List<Action> actions) {
         this.self = self;
         this.desiredState = desiredState;
@@ -71,6 +73,7 @@ final class Releaser {
         this.rollbacks = rollbacks;
         this.runs = runs;
         this.lingering = lingering;
+        this.kept = kept;
         this.actions = actions;
         successors = new SuccessorGate(desiredState);
     }
@@ -218,8 +221,10 @@ final class Releaser {
                 if (holding.step() == Step.DRIVER) {
                     // The driver's lease ends a little before ours, so a lost lease may reach us only as a report that
                     // the address is gone.
-                    boolean mayBeLease = reason == ReleaseReason.CUT_OFF || reason == ReleaseReason.FAILED;
+                    boolean mayBeLease = (reason == ReleaseReason.CUT_OFF || reason == ReleaseReason.FAILED)
+                            && !mayHaveStaleConnections(holding);
                     suspend(holding, mayBeLease && snapshot.isUp(self) && !all);
+                    kept.releasing(now, holding, mayBeLease);
                 }
                 holdings.startDown(holding, runs.startDown(holding, reason, urgent, actions));
             }
@@ -307,6 +312,14 @@ final class Releaser {
         return !leased
                 && holding.state() != HoldingState.UNKNOWN
                 && desiredState.policy(holding.configuredDatum()) == SystemSpec.NoQuorumPolicy.STOP;
+    }
+
+    /**
+     * With {@code linger}, an address can come back from another server to connections that this one has kept. If that
+     * {@code alive} fails, they must not be suspended anew, or they could outlast their time limit (I29).
+     */
+    private boolean mayHaveStaleConnections(Holding holding) {
+        return holding.configuredDatum().spec().lingers() && !holding.wasServed() && !isSuspended(holding.name());
     }
 
     private void suspend(Holding holding, boolean mayComeBack) {
