@@ -177,7 +177,7 @@ final class Driver implements ResidentProgram {
                 .filter(it -> tracksConnections && ready && !it.isEmpty());
     }
 
-    /** Passes an order on. A process that is not ready yet gets the next one, because they are repeated. */
+    /** Passes an order on. A process that is not ready yet misses a hold, but gets the next order to pass. */
     void pass(Passing passing) {
         if (ready && offersLinger) {
             sendLine(String.join(
@@ -185,7 +185,7 @@ final class Driver implements ResidentProgram {
                     "pass",
                     PercentEncoding.encode(passing.name().system()),
                     PercentEncoding.encode(passing.name().datum()),
-                    PercentEncoding.encode(passing.nextHop()),
+                    passing.isHold() ? "none" : PercentEncoding.encode(passing.nextHop()),
                     Long.toString(passing.duration().toMillis())));
         }
     }

@@ -28,7 +28,7 @@ final class FallbackRelease {
     private final Executor background;
     private final Executor guarded;
 
-    /** The last {@code alive} of each datum that was not released since. */
+    /** The last {@code alive} or {@code linger} of each datum that was not released since. */
     private final Map<DatumName, Run> maybeHeld = new LinkedHashMap<>();
 
     // Results since the last alive, or end of a process.
@@ -71,7 +71,7 @@ final class FallbackRelease {
     }
 
     void onSent(Run run) {
-        if (run.verb() == Verb.ALIVE) {
+        if (run.verb() != Verb.DOWN) {
             forgetResults();
             maybeHeld.put(nameOf(run), run);
         }

@@ -152,7 +152,9 @@ final class DriverAdapter implements NodeAdapter {
         log.debug("{} {}: driver {} gets the request {}", run.system(), run.datum(), run.script(), run.verb());
         if (run.step() == Step.DRIVER) {
             DatumName name = new DatumName(run.system(), run.datum());
-            checkSuspension(name);
+            if (run.verb() != Verb.LINGER) {
+                checkSuspension(name);
+            }
             if (run.verb() == Verb.DOWN && isSuspended.test(name)) {
                 suspensions.put(name, run);
                 drivers.suspend(run, outcome -> ended.accept(run.id(), outcome));
@@ -160,7 +162,8 @@ final class DriverAdapter implements NodeAdapter {
             }
             suspensions.remove(name); // This run resumes or ends them.
         }
-        if (run.verb() == Verb.ALIVE) {
+        // The linger of a suspended address may be the first request under a new lease.
+        if (run.verb() != Verb.DOWN) {
             Moment now = clock.now();
             SystemStep step = new SystemStep(run.system(), run.step());
             Held held = acquired.get(step);

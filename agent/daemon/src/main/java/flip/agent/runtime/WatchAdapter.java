@@ -52,7 +52,7 @@ final class WatchAdapter implements NodeAdapter {
     /** Config of each address that is held or being acquired. Some of its keys can change meanwhile. */
     private final Map<DatumName, String> configs = new TreeMap<>();
 
-    /** Addresses whose old connections are being passed to their former owner. */
+    /** Addresses whose old connections are being passed to their former owner, or held for it. */
     private final Set<DatumName> passing = new TreeSet<>();
 
     private ClusterSpec clusterSpec;

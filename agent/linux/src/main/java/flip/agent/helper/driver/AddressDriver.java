@@ -198,7 +198,7 @@ public final class AddressDriver {
             willDue = Moment.FOREVER;
         } else if (verb != Command.Verb.CLOCK
                 && willDue.isBefore(Moment.FOREVER)) { // An agent whose core hangs still asks for the clock.
-            willDue = kernel.now().plus(SILENCE_TIMEOUT);
+            willDue = Moment.later(willDue, kernel.now().plus(SILENCE_TIMEOUT));
         }
     }
 
@@ -307,6 +307,7 @@ public final class AddressDriver {
         if (systems.isEmpty()) {
             return;
         }
+        Duration late = now.since(systems.stream().map(this::releaseDue).reduce(Moment.NEVER, Moment::later));
         Map<AddressKey, String> failures = holdings.remove(leaving, true);
         for (VirtualAddress address : leaving) {
             String failure = failures.get(address.key());
@@ -317,7 +318,9 @@ public final class AddressDriver {
         }
         reportReleased(systems);
         agent.flush();
-        willDue = kernel.now().plus(SILENCE_TIMEOUT);
+        // If this process is late, the whole host has probably stalled, and the agent is only just waking up. The will
+        // would end the suspended connections, and it has lost as much of its head start over the vote.
+        willDue = kernel.now().plus(SILENCE_TIMEOUT).plus(holdings.mayLingerAfterSuspension() ? late : Duration.ZERO);
         holdings.finish();
     }
 

@@ -45,8 +45,8 @@ import java.util.Set;
  * <p>An IPv4 address under a kernel lease may be <em>suspended</em>: it is removed, but keeps its TCP connections. The
  * kernel lease stays, and keeps them silent. If the address comes back soon, its clients have lost nothing.
  *
- * <p>An address may also <em>linger</em> after a planned move, which {@link Lingering} describes. It then still counts
- * as held here, with the key of the interface where it was.
+ * <p>An address may also <em>linger</em> after a planned move or a suspension, which {@link Lingering} describes. It
+ * then still counts as held here, with the key of the interface where it was.
  *
  * <p>The caller must have the driver's lock. The agent uses this class, too, when the helper has died. Not thread-safe.
  */
@@ -335,10 +335,11 @@ public final class Holdings implements AutoCloseable {
         Reply[] replies = new Reply[requests.size()];
         Map<Integer, VirtualAddress> admitted = new LinkedHashMap<>();
         try {
+            Set<AddressKey> resumed = resume(requests);
             List<InterfaceAddress> present = rtnetlink.addresses();
             for (int at = 0; at < replies.length; at++) {
                 try {
-                    VirtualAddress address = findServed(requests.get(at), present);
+                    VirtualAddress address = findServed(requests.get(at), present, resumed);
                     InetAddress nextHop = Lingering.nextHop(address, present, held.keys());
                     replies[at] = new Reply(Reply.Status.OK, InetAddresses.toAddrString(nextHop));
                     admitted.put(at, address);
@@ -358,10 +359,29 @@ public final class Holdings implements AutoCloseable {
         }
     }
 
-    private VirtualAddress findServed(Request request, List<InterfaceAddress> present) throws IOException {
+    /**
+     * Makes those of the addresses that are suspended count as held again, and returns the ones that have got a kernel
+     * lease. They stay silent until they are put on {@code lo}, and never return to their interface on the way there.
+     */
+    private Set<AddressKey> resume(List<Request> requests) {
+        Map<AddressKey, VirtualAddress> resumed = new LinkedHashMap<>();
+        for (Request request : requests) {
+            suspended
+                    .get(request.system(), request.datum())
+                    .filter(it -> isLeased(it.system()) && held.get(it.key()).isEmpty())
+                    .ifPresent(it -> resumed.put(it.key(), it));
+        }
+        resumed.values().forEach(held::put);
+        resumed.keySet().forEach(this::forgetSuspension);
+        return Sets.difference(resumed.keySet(), guard(resumed.values()).keySet());
+    }
+
+    private VirtualAddress findServed(Request request, List<InterfaceAddress> present, Set<AddressKey> resumed)
+            throws IOException {
         VirtualAddress address = held.get(request.system(), request.datum())
                 .filter(it -> isLeased(it.system())
-                        && present.stream().anyMatch(on -> on.key().equals(it.key())))
+                        && (resumed.contains(it.key())
+                                || present.stream().anyMatch(on -> on.key().equals(it.key()))))
                 .orElseThrow(() -> new IOException("the address is not here any more"));
         if (!filter.isGuarded(address.key())) {
             throw new IOException("the address has no kernel lease");
@@ -515,6 +535,11 @@ public final class Holdings implements AutoCloseable {
         keys.removeAll(failures.keySet());
         keys.forEach(this::forget);
         return failures;
+    }
+
+    /** Returns whether there are suspended connections that may still be turned into a lingering. */
+    boolean mayLingerAfterSuspension() {
+        return lingering.isWanted() && !suspended.isEmpty();
     }
 
     /** Moment at which the first suspension ends. */

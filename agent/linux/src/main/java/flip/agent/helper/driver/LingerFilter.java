@@ -44,7 +44,7 @@ final class LingerFilter {
         DAMAGED
     }
 
-    private record Pass(InetAddress nextHop, Moment until) {}
+    private record Pass(Optional<InetAddress> nextHop, Moment until) {}
 
     private final Nftables nftables;
     private final Nft nft;
@@ -77,6 +77,10 @@ final class LingerFilter {
 
     void setWanted(boolean isWanted) {
         wanted = isWanted;
+    }
+
+    boolean isWanted() {
+        return wanted;
     }
 
     /** Returns whether {@link #update} has nothing to watch. */
@@ -195,12 +199,12 @@ final class LingerFilter {
     Optional<InetAddress> nextHopOf(InetAddress address) {
         return Optional.ofNullable(passes.get(address))
                 .filter(it -> it.until().isAfter(clock.get()))
-                .map(Pass::nextHop);
+                .flatMap(Pass::nextHop);
     }
 
-    /** Notes where to pass the unknown packets of an address. {@link #writePasses} or {@link #update} must follow. */
-    void setPass(InetAddress address, InetAddress nextHop, Duration duration) {
-        passes.put(address, new Pass(nextHop, clock.get().plus(duration)));
+    /** Notes what to do with the unknown packets of an address. {@link #writePasses} or {@link #update} must follow. */
+    void setPass(PassOrder order) {
+        passes.put(order.address(), new Pass(order.nextHop(), clock.get().plus(order.duration())));
         hasUnwrittenPasses = true;
     }
 
@@ -217,8 +221,12 @@ final class LingerFilter {
         Moment now = clock.get();
         passes.values().removeIf(it -> it.until().isBefore(now.plus(MIN_TIMEOUT)));
         List<Change> changes = new ArrayList<>(tables.stopPassing());
-        passes.forEach((address, it) ->
-                changes.add(tables.pass(address, it.nextHop(), it.until().since(now))));
+        passes.forEach((address, it) -> {
+            Duration left = it.until().since(now);
+            changes.add(it.nextHop()
+                    .map(hop -> tables.pass(address, hop, left))
+                    .orElseGet(() -> tables.hold(address, left)));
+        });
         commit(changes, "cannot pass packets to the former owner of an address");
     }
 

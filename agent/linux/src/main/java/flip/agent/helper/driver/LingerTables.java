@@ -35,6 +35,8 @@ import java.util.regex.Pattern;
  *   <li>The owner <em>passes</em> what it does not know to the next hop in the map {@code former}: TCP packets without
  *       SYN, and ICMP errors, which path MTU discovery needs. It sends a copy with {@code dup} and drops the original,
  *       so it needs no forwarding, route or tunnel. IPv6 has a second map for link-local next hops.
+ *   <li>While a former owner may only have stalled, the owner <em>holds</em> those packets: it drops them if their
+ *       address is in the set {@code held}, and the clients send them again.
  * </ul>
  *
  * <p>There are three tables of one name, because {@code dup} does not work in the family {@code inet}. The hooks run
@@ -43,6 +45,7 @@ import java.util.regex.Pattern;
 public final class LingerTables {
     private static final Pattern TABLE_OF_ANY_DRIVER = Pattern.compile("flip_[0-9a-f]{8}_linger");
     private static final String LINGERING = "lingering";
+    private static final String HELD = "held";
     private static final String FORMER = "former";
     private static final String FORMER_LOCAL = "former_local";
 
@@ -60,8 +63,10 @@ public final class LingerTables {
             delete table $ip $name
             table $ip $name {
                 set lingering { type $type; timeout $timeout; }
+                set held { type $type; flags timeout; }
                 $maps
                 chain pass {
+                    $holds
                     $ip $ttl 1 return
                     $passes
                 }
@@ -93,6 +98,12 @@ public final class LingerTables {
      * new one, and would be answered with a reset, so each map is asked twice.
      */
     private static final String PASS = "dup to $ip daddr map @$map $device drop\n".repeat(2);
+
+    /**
+     * The set is asked twice for the same reason. It is asked before the maps, so that a packet cannot miss both when
+     * its address goes from the set to a map.
+     */
+    private static final String HOLD = "$ip daddr @held drop\n".repeat(2);
 
     private static final String ARP_TABLE = """
             table arp $name
@@ -142,7 +153,7 @@ public final class LingerTables {
             maps.append(MAP.replace("$map", name));
             passes.append(PASS.replace("$map", name).replace("$device", name.equals(FORMER) ? "" : "device iif"));
         }
-        return IP_TABLE.replace("$maps", maps).replace("$passes", passes);
+        return IP_TABLE.replace("$holds", HOLD).replace("$maps", maps).replace("$passes", passes);
     }
 
     List<Change> restrict(Collection<InetAddress> addresses) {
@@ -185,7 +196,17 @@ public final class LingerTables {
     }
 
     List<Change> stopPassing() {
-        return List.of(new FlushSet(ip, FORMER), new FlushSet(ip6, FORMER), new FlushSet(ip6, FORMER_LOCAL));
+        return List.of(
+                new FlushSet(ip, HELD),
+                new FlushSet(ip6, HELD),
+                new FlushSet(ip, FORMER),
+                new FlushSet(ip6, FORMER),
+                new FlushSet(ip6, FORMER_LOCAL));
+    }
+
+    Change hold(InetAddress address, Duration timeout) {
+        return new AddElements(
+                address instanceof Inet4Address ? ip : ip6, HELD, List.of(address.getAddress()), timeout);
     }
 
     Change pass(InetAddress address, InetAddress nextHop, Duration timeout) {

@@ -87,6 +87,10 @@ final class Lingering implements AutoCloseable {
         checkAt = Moment.NEVER;
     }
 
+    boolean isWanted() {
+        return filter.isWanted();
+    }
+
     /** Returns whether this host can linger and pass packets; empty if it need not, or does not know yet. */
     Optional<Reply> tracking() {
         return filter.isReady() ? Optional.of(Reply.OK) : filter.failure().map(Reply::failed);
@@ -140,8 +144,8 @@ final class Lingering implements AutoCloseable {
     }
 
     /**
-     * Restricts held addresses, and moves them from their interfaces to {@code lo}. Returns the failures. The caller
-     * must release those addresses, and after an exception all of them.
+     * Restricts held addresses, puts them on {@code lo}, and removes them from their interfaces. Returns the failures.
+     * The caller must release those addresses, and after an exception all of them.
      */
     Map<AddressKey, String> begin(List<VirtualAddress> leaving) throws IOException {
         List<InetAddress> floating = Lists.transform(leaving, VirtualAddress::address);
@@ -256,15 +260,19 @@ final class Lingering implements AutoCloseable {
     // The owner.
 
     /**
-     * Passes the packets of unknown connections to former owners, or stops that. Mere renewals wait for the next
-     * {@link #update}, because they arrive a few at a time, and each write replaces the passes of all addresses.
+     * Passes the packets of unknown connections to former owners, holds them, or stops that. Mere renewals wait for the
+     * next {@link #update}, because they arrive a few at a time, and each write replaces the passes of all addresses.
      */
     void pass(List<PassOrder> orders) {
         boolean isUrgent = false;
         for (PassOrder order : orders) {
-            boolean isKnown = filter.nextHopOf(order.address()).equals(Optional.of(order.nextHop()));
-            if (isKnown || isNeighbour(order)) {
-                filter.setPass(order.address(), order.nextHop(), order.duration());
+            boolean isKnown = order.nextHop().isPresent()
+                    && filter.nextHopOf(order.address()).equals(order.nextHop());
+            if (isKnown
+                    || order.nextHop()
+                            .map(it -> isNeighbour(order.address(), it))
+                            .orElse(true)) {
+                filter.setPass(order);
                 isUrgent |= !isKnown || order.duration().isZero();
             }
         }
@@ -276,21 +284,18 @@ final class Lingering implements AutoCloseable {
     }
 
     /** A router in between would send the packets straight back, and the old connections would hang. */
-    private boolean isNeighbour(PassOrder order) {
+    private boolean isNeighbour(InetAddress address, InetAddress nextHop) {
         String reason = "it is not in a subnet of this host";
         try {
-            if (isLinkLocal(order.nextHop())
-                    || DirectRoute.to(rtnetlink.socket(), order.nextHop()).isPresent()) {
+            if (isLinkLocal(nextHop)
+                    || DirectRoute.to(rtnetlink.socket(), nextHop).isPresent()) {
                 return true;
             }
         } catch (IOException e) {
             reason = Reply.reason(e);
         }
         log.warn("cannot pass the old connections of %s to %s: %s"
-                .formatted(
-                        InetAddresses.toAddrString(order.address()),
-                        InetAddresses.toAddrString(order.nextHop()),
-                        reason));
+                .formatted(InetAddresses.toAddrString(address), InetAddresses.toAddrString(nextHop), reason));
         return false;
     }
 
