@@ -3,12 +3,14 @@ package flip.lab.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableSortedSet;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Timing;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.FailbackPolicy;
 import flip.systems.event.Event;
 import flip.systems.reconciler.HoldingState;
+import flip.systems.reconciler.OldConnections;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -31,8 +33,8 @@ class SimStallTest {
 
     @ParameterizedTest
     @CsvSource({"false, SUSPENDED", "false, PAUSED", "true, SUSPENDED", "true, PAUSED"})
-    void theConnectionsOutliveAStallOfUpToFourSeconds(boolean hasWitness, Sleep kind) {
-        for (long millis = 1700; millis <= 4000; millis += 460) {
+    void theConnectionsOutliveAStallOfUpToFiveSeconds(boolean hasWitness, Sleep kind) {
+        for (long millis = 1700; millis <= 5000; millis += 660) {
             start(hasWitness);
 
             stall(kind, millis);
@@ -43,6 +45,7 @@ class SimStallTest {
                     .as("after %d ms", millis)
                     .contains("a");
             assertThat(state("a")).isEqualTo(HoldingState.LINGERING);
+            assertThat(oldConnections()).isEqualTo(new OldConnections(false, ImmutableSortedSet.of(address)));
         }
     }
 
@@ -59,7 +62,7 @@ class SimStallTest {
     }
 
     @Test
-    void afterACrashThePacketsAreHeldFromBeforeTheTakeoverUntilFiveSecondsHavePassed() {
+    void afterACrashThePacketsAreHeldFromBeforeTheTakeoverUntilFiveSecondsAfterTheLease() {
         start(false);
 
         sim.host("a").crash();
@@ -67,9 +70,11 @@ class SimStallTest {
         sim.until(() -> state("b") != HoldingState.DOWN);
         assertThat(sim.host("b").passesTo(address)).contains(HOLD);
         assertThat(sim.host("b").status().orElseThrow().lingering()).isEmpty();
-        sim.run(3500);
+        assertThat(oldConnections().isUndecided()).isTrue();
+        sim.run(4500);
         assertThat(sim.host("b").passesTo(address)).contains(HOLD);
         sim.run(200);
+        assertThat(oldConnections()).isEqualTo(OldConnections.NONE);
         assertThat(sim.host("b").passesTo(address)).isEmpty();
     }
 
@@ -99,13 +104,13 @@ class SimStallTest {
         assertThat(isSuspended()).isTrue();
 
         switch (reason) {
-            case "late" -> sim.run(3000);
+            case "late" -> sim.run(4000);
             case "unhealthy" -> sim.host("a").deliver(new Event.Checked("lock", Fitness.UNFIT, "no carrier"));
             default -> sim.host("a").deliver(new Event.Leave());
         }
         sim.part("a", "bc", false);
 
-        sim.run(3100);
+        sim.run(4100);
         assertThat(isSuspended()).isFalse();
         assertThat(sim.lines()).noneMatch(it -> it.contains("runs LINGER"));
     }
@@ -124,6 +129,10 @@ class SimStallTest {
         sim.host("a").sleep(kind, true);
         sim.run(millis);
         sim.host("a").resume();
+    }
+
+    private OldConnections oldConnections() {
+        return sim.host("b").status().orElseThrow().oldConnections();
     }
 
     private boolean isSuspended() {

@@ -1,5 +1,6 @@
 package flip.systems.reconciler;
 
+import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Table;
 import com.google.common.collect.TreeBasedTable;
 import flip.membership.protocol.Message;
@@ -16,7 +17,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -37,6 +40,9 @@ final class FormerOwners {
 
     /** The last request to the driver for each address whose packets are being passed. */
     private final Map<DatumName, Passing> passing = new TreeMap<>();
+
+    /** Addresses whose former owner has reported while their packets were being held. */
+    private final Set<DatumName> kept = new TreeSet<>();
 
     private Moment expiresAt = Moment.FOREVER;
 
@@ -59,7 +65,10 @@ final class FormerOwners {
             if (address.nextHop().isEmpty()) {
                 heard.remove(name, from);
             } else if (desiredState.plan().find(name).isPresent()) {
-                heard.put(name, from, new Heard(address.nextHop(), address.connections(), until));
+                Heard last = heard.put(name, from, new Heard(address.nextHop(), address.connections(), until));
+                if (last != null && last.isHold()) {
+                    kept.add(name);
+                }
                 expiresAt = Moment.earlier(expiresAt, until);
             }
             update(now, name);
@@ -68,6 +77,7 @@ final class FormerOwners {
 
     /** Takes the plan that has just come into force. A report may have arrived before it. */
     void planned(Moment now, Plan before) {
+        kept.removeIf(name -> !desiredState.isAssignedHere(name));
         for (PlacedGroup placed : desiredState.plan().ours()) {
             placed.configuredData().stream()
                     .map(ConfiguredDatum::name)
@@ -79,9 +89,9 @@ final class FormerOwners {
 
     private void holdIfDown(Moment now, DatumName name, ServerId former) {
         Plan plan = desiredState.plan();
-        // The vote comes a lease and a guard after the server was last heard. This server's own count of the silence
-        // would not do, because servers without a vote seldom ping each other.
-        Moment until = now.minus(plan.timing().longestBinding()).plus(KeptConnections.MAX_STALL);
+        // The vote comes a guard after the end of the lease. This server's own count of the silence would not do,
+        // because servers without a vote seldom ping each other.
+        Moment until = now.minus(plan.timing().guard()).plus(KeptConnections.MAX_STALL);
         boolean isDown = plan.view()
                 .stateOf(former)
                 .filter(it -> it.state() == ServerState.State.DOWN)
@@ -146,6 +156,10 @@ final class FormerOwners {
                         .filter(it -> !it.getValue().isHold())
                         .map(it ->
                                 new FormerOwner(it.getKey(), name, it.getValue().connections())));
+    }
+
+    OldConnections oldConnections() {
+        return new OldConnections(heard.values().stream().anyMatch(Heard::isHold), ImmutableSortedSet.copyOf(kept));
     }
 
     /** Moment at which {@link #expire} is due. */

@@ -609,6 +609,10 @@ public final class Reconciler {
         return Stream.concat(lingering.list(), formerOwners.list()).collect(ImmutableList.toImmutableList());
     }
 
+    public OldConnections oldConnections() {
+        return formerOwners.oldConnections();
+    }
+
     /** Returns whether the checks say that this server cannot serve something that it holds. */
     public boolean holdsWhileUnfit() {
         return desiredState.plan().systemNames().stream()

@@ -18,6 +18,7 @@ import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.reconciler.FormerOwner;
 import flip.systems.reconciler.HoldingState;
+import flip.systems.reconciler.OldConnections;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -65,7 +66,8 @@ public record NodeStatus(
         long contested,
         ImmutableSortedMap<DatumName, String> rivals,
         Optional<WitnessStatus> witness,
-        ImmutableList<FormerOwner> lingering) {
+        ImmutableList<FormerOwner> lingering,
+        OldConnections oldConnections) {
 
     /**
      * Returns the servers that are up, but have not reported a lease and the view of that epoch, and so may still have

@@ -22,6 +22,7 @@ import flip.systems.catalog.DatumName;
 import flip.systems.placement.PlacedGroup;
 import flip.systems.reconciler.FormerOwner;
 import flip.systems.reconciler.MembershipSnapshot;
+import flip.systems.reconciler.OldConnections;
 import flip.systems.reconciler.Reconciler;
 import flip.systems.status.NodeStatus.ServerStatus;
 import java.time.Duration;
@@ -164,6 +165,7 @@ public final class NodeStatusBuilder {
         ImmutableSortedMap<DatumName, String> rivals =
                 reconciler.conflictResolver().rivals(now);
         ImmutableList<FormerOwner> lingering = reconciler.lingering();
+        OldConnections oldConnections = reconciler.oldConnections();
         return () -> new NodeStatus(
                 self,
                 incarnation,
@@ -184,7 +186,8 @@ public final class NodeStatusBuilder {
                 contested,
                 rivals,
                 witness,
-                lingering);
+                lingering,
+                oldConnections);
     }
 
     /** A voter that answers with a new disk has no vote until a quorum lets it in. */

@@ -126,8 +126,11 @@ public final class AlertHook implements AutoCloseable {
             if (!now.report().isLeaving()) {
                 history.observe(Instant.now(), now.diagnosis());
                 List<Failover> journal = failovers.get();
-                current.check(now(), now.diagnosis(), moves(journal))
-                        .ifPresent(it -> send(current, hook, it, now, journal));
+                // In a few seconds, the alert can say whether the lost server has only stalled.
+                if (!now.oldConnections().isUndecided()) {
+                    current.check(now(), now.diagnosis(), moves(journal))
+                            .ifPresent(it -> send(current, hook, it, now, journal));
+                }
             }
         } catch (AgentUnavailableException e) {
             log.debug("the status is read again: {}", e.getMessage());

@@ -2,14 +2,17 @@ package flip.agent.alert;
 
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Sets;
+import com.google.common.collect.Streams;
 import flip.agent.alert.ErrorHistory.Episode;
 import flip.agent.api.Assessment;
 import flip.agent.api.Failover;
+import flip.systems.catalog.DatumName;
 import flip.systems.diagnosis.Alert;
 import flip.systems.diagnosis.AlertPolicy;
 import flip.systems.diagnosis.Diagnosis;
 import flip.systems.diagnosis.ProblemCode;
 import flip.systems.diagnosis.Verdict;
+import flip.systems.placement.MoveCause;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -86,7 +89,16 @@ final class AlertSummary {
         if (omitted > 0) {
             sentences.add("These are the last of " + all.size() + " failovers, which `flip events` lists");
         }
+        Streams.findLast(all.stream().filter(this::hasKeptConnections))
+                .ifPresent(it -> sentences.add("%s was back within seconds, so the open connections of %s were kept"
+                        .formatted(String.join(" ", it.from()), it.names())));
         return sentences;
+    }
+
+    private boolean hasKeptConnections(Failover failover) {
+        return failover.cause() == MoveCause.SERVER_DOWN
+                && failover.data().stream()
+                        .anyMatch(it -> state.oldConnections().kept().contains(new DatumName(failover.system(), it)));
     }
 
     private String when() {

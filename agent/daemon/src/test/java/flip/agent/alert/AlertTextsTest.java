@@ -17,6 +17,7 @@ import flip.systems.diagnosis.AlertPolicy;
 import flip.systems.diagnosis.Diagnosis;
 import flip.systems.diagnosis.Finding;
 import flip.systems.diagnosis.ProblemCode;
+import flip.systems.reconciler.OldConnections;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -57,6 +58,20 @@ class AlertTextsTest {
                 When: 2027-01-05 04:01:00 CET
                 Downtime: up to 1.6 s
                 Action needed: soon. Everything is served, but another failure may cause an outage.
+                """);
+    }
+
+    @Test
+    void aFailoverAfterAMereStallSaysThatTheConnectionsWereKept() {
+        pass(60);
+        failOver(1600);
+        pass(4);
+        OldConnections kept = new OldConnections(false, ImmutableSortedSet.of(new DatumName("ip", "10.0.0.50")));
+        state = new Assessment(state.report(), state.diagnosis(), state.texts(), kept);
+
+        assertThat(summary(alert(News.NONE, 1L))).startsWith("""
+                What happened: ip/10.0.0.50 moved from web1 to web2, because web1 is down.
+                  web1 was back within seconds, so the open connections of ip/10.0.0.50 were kept.
                 """);
     }
 
@@ -395,7 +410,8 @@ class AlertTextsTest {
         return new Assessment(
                 REPORT,
                 new Diagnosis(new ServerId("web2"), ImmutableList.copyOf(findings), ImmutableSortedSet.of(), 0),
-                it -> Problem.of(it.code(), it.id().server() + " " + it.code().label()));
+                it -> Problem.of(it.code(), it.id().server() + " " + it.code().label()),
+                OldConnections.NONE);
     }
 
     private static Alert alert(News news, Long... failovers) {

@@ -117,7 +117,11 @@ public final class StatusReportBuilder {
         Diagnosis diagnosis = Diagnosis.of(status, facts);
         ProblemTexts texts = new ProblemTexts(status, agentPart, resources, host);
         Map<String, SystemReport> systems = systems(status, agentPart, resources, new ServiceFaults(status, facts));
-        return new Assessment(report(status, agentPart, diagnosis, texts, systems), diagnosis, texts::describe);
+        return new Assessment(
+                report(status, agentPart, diagnosis, texts, systems),
+                diagnosis,
+                texts::describe,
+                status.oldConnections());
     }
 
     private static LocalFacts facts(ServerId self, AgentPart agentPart, HostProblems host) {

@@ -46,6 +46,7 @@ import flip.systems.catalog.SystemSpec;
 import flip.systems.diagnosis.ProblemCode;
 import flip.systems.health.HostFacts;
 import flip.systems.reconciler.HoldingState;
+import flip.systems.reconciler.OldConnections;
 import flip.systems.status.AddressPings;
 import flip.systems.status.NodeStatus;
 import flip.systems.status.NodeStatus.AgreedState;
@@ -156,7 +157,8 @@ class StatusReportBuilderTest {
                 4,
                 rivals,
                 witness,
-                ImmutableList.of());
+                ImmutableList.of(),
+                OldConnections.NONE);
         return StatusReportBuilder.assess(
                 status,
                 new StatusReportBuilder.AgentPart(
