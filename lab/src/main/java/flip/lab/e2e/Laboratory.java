@@ -1,5 +1,7 @@
 package flip.lab.e2e;
 
+import com.google.common.base.Stopwatch;
+import com.google.common.util.concurrent.Uninterruptibles;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -71,6 +73,25 @@ public final class Laboratory implements AutoCloseable {
     public ClientResponses answers() {
         responders.check();
         return client.answers();
+    }
+
+    /**
+     * Stops all processes of a server for that long, and silences its port, as a hypervisor does for a snapshot.
+     *
+     * @param leftStopped processes that the caller lets go on
+     */
+    public void stall(String server, Duration length, List<Integer> leftStopped) {
+        Host host = host(server);
+        List<Integer> processes = host.namespace().processes();
+        Stopwatch watch = Stopwatch.createStarted();
+        processes.forEach(it -> Netns.signal(it, Daemon.STOP));
+        try {
+            segment().cut(List.of(host), hosts().others(host));
+            Uninterruptibles.sleepUninterruptibly(length.minus(watch.elapsed()));
+            segment().healCuts();
+        } finally {
+            processes.stream().filter(it -> !leftStopped.contains(it)).forEach(it -> Netns.signal(it, Daemon.CONTINUE));
+        }
     }
 
     @Override
