@@ -29,15 +29,26 @@ import picocli.CommandLine.ParameterException;
 final class BenchOptions {
     private static final int DEFAULT_IDLE_SECONDS = 600;
     private static final String DOCS_PAGE = "docs/internals/benchmarks.md";
-    private static final List<String> PARTS =
-            List.of("crash", "planned", "drain", "maintenance", "witness", "stall", "isolation", "start", "idle");
+    private static final List<String> PARTS = List.of(
+            "crash",
+            "planned",
+            "drain",
+            "maintenance",
+            "witness",
+            "stall",
+            "snapshot",
+            "reset",
+            "isolation",
+            "start",
+            "idle");
     private static final List<String> CONTENDERS = List.of("flip", "keepalived");
 
     @Option(
             names = "--part",
             paramLabel = "NAME",
             split = ",",
-            description = "crash, planned, drain, maintenance, witness, stall, isolation, start or idle. Default: all.")
+            description =
+                    "crash, planned, drain, maintenance, witness, stall, snapshot, reset, isolation, start or idle. Default: all.")
     private List<String> parts = new ArrayList<>();
 
     @Option(names = "--runs", paramLabel = "N", description = "Rounds of each part. Default: 10.")

@@ -49,6 +49,8 @@ public final class Failover {
             "maintenance",
             "witness",
             "stall",
+            "snapshot",
+            "reset",
             "isolation",
             "start",
             "idle",
@@ -158,6 +160,8 @@ public final class Failover {
                 new MaintenanceBenchmark(options.runs().orElse(RUNS)),
                 new WitnessBenchmark(options.runs().orElse(RUNS)),
                 new StallBenchmark(),
+                new ProxyStallBenchmark(),
+                new ProxyCrashBenchmark(options.runs().orElse(RUNS)),
                 new IsolationBenchmark(options.runs().orElse(RUNS)),
                 new StartupBenchmark(options.runs().orElse(RUNS)),
                 new IdleBenchmark(options.idle()));

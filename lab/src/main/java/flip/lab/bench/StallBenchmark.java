@@ -5,6 +5,7 @@ import flip.lab.e2e.Netns;
 import flip.lab.measure.Contender;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /** Finds the longest stall of the owner's program that moves no address. */
@@ -40,20 +41,28 @@ record StallBenchmark() implements Benchmark {
 
     @Override
     public List<Samples> run(BenchFixture benchFixture, int number) {
+        int survived = lastSurvived(
+                LENGTHS.size(),
+                at -> IntStream.rangeClosed(1, TRIES)
+                        .allMatch(it -> survives(benchFixture, Duration.ofMillis(LENGTHS.get(at)), it)));
+        long nanos = Duration.ofMillis(LENGTHS.get(survived)).toNanos();
+        return List.of(Samples.millis(
+                "longest stall that is survived", benchFixture.contender().name(), nanos));
+    }
+
+    /** Finds the highest number below that limit which is survived, by bisection. Zero is taken for granted. */
+    static int lastSurvived(int limit, IntPredicate isSurvived) {
         int survived = 0;
-        int lost = LENGTHS.size();
+        int lost = limit;
         while (lost - survived > 1) {
             int middle = (survived + lost) / 2;
-            Duration length = Duration.ofMillis(LENGTHS.get(middle));
-            if (IntStream.rangeClosed(1, TRIES).allMatch(it -> survives(benchFixture, length, it))) {
+            if (isSurvived.test(middle)) {
                 survived = middle;
             } else {
                 lost = middle;
             }
         }
-        long nanos = Duration.ofMillis(LENGTHS.get(survived)).toNanos();
-        return List.of(Samples.millis(
-                "longest stall that is survived", benchFixture.contender().name(), nanos));
+        return survived;
     }
 
     private static boolean survives(BenchFixture benchFixture, Duration length, int number) {
