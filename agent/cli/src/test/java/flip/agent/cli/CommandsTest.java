@@ -193,6 +193,8 @@ class CommandsTest {
                 "elect /a --grace 601 -- true | flip: the grace must be 0 to 600 s, but is 601.0 s",
                 "elect /a --grace long -- true | flip: --grace must be a time from 0 to 600s, but is \"long\"",
                 "status all | flip: \"all\" is one argument too many; see `flip status --help`",
+                "server add d x --weight 1.5 | flip: Invalid value for option '--weight': '1.5' is not a whole number;"
+                        + " see `flip server add --help`",
                 "debug replay | flip: Missing required parameter: 'FILE'; see `flip debug replay --help`",
             })
     void aWrongCommandLineIsAnsweredWithOneSentence(String line, String sentence) {
@@ -356,6 +358,14 @@ class CommandsTest {
         assertThat(flip("plan", "--check", "--down", "flip1,flip2", "-c", file).code())
                 .isEqualTo(ExitCode.CRITICAL);
         assertThat(flip("plan", "--down", "flip1,flip2", "-c", file).code()).isZero();
+    }
+
+    @Test
+    void planTakesAListWithSpaces() throws Exception {
+        Ended ended = flip(
+                "plan", "--check", "--down", "flip1, flip2", "-c", documented().toString());
+
+        assertThat(ended.code()).isEqualTo(ExitCode.CRITICAL);
     }
 
     @Test

@@ -86,7 +86,7 @@ public record Selection(SystemSpec spec, String group) {
     private static Selection only(List<Selection> found, String datum, String where) {
         if (found.isEmpty()) {
             throw new BadRequestException(
-                    "datum", where + " no address or job " + datum + "; `flip status` lists them");
+                    "datum", where + " no address or job " + datum + "; `flip status --all` lists them");
         }
         if (found.size() > 1) {
             throw new BadRequestException(

@@ -186,7 +186,7 @@ final class WaitCommand implements Callable<Integer> {
             throw new CliException(
                     ExitCode.FAILED,
                     found.isEmpty()
-                            ? "there is no address or job " + name + "; `flip status` lists them"
+                            ? "there is no address or job " + name + "; `flip status --all` lists them"
                             : "several systems contain " + name + ": write one of " + found.keySet());
         }
         return found.values().iterator().next();

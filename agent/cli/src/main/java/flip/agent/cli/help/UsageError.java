@@ -16,7 +16,12 @@ public final class UsageError {
         CommandSpec command = failure.getCommandLine().getCommandSpec();
         return failure instanceof UnmatchedArgumentException unmatched
                 ? unmatched(unmatched.getUnmatched().get(0), command)
-                : withHelp(String.valueOf(failure.getMessage()).replaceAll("\\s*\\R\\s*", " "), command);
+                : withHelp(reworded(String.valueOf(failure.getMessage())), command);
+    }
+
+    /** Puts a message of picocli on one line, without the names of Java's types. */
+    private static String reworded(String message) {
+        return message.replaceAll("\\s*\\R\\s*", " ").replaceFirst("is not (a long|an int)$", "is not a whole number");
     }
 
     private static String unmatched(String written, CommandSpec command) {

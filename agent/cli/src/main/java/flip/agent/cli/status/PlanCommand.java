@@ -48,20 +48,25 @@ import picocli.CommandLine.Spec;
         },
         footer = {"  flip plan --down web1", "  flip plan --down web1,web2 --check", "  flip plan --config new.json"})
 public final class PlanCommand implements Callable<Integer> {
+    /** Allows spaces, so that a list can be pasted from the output of another command. */
+    private static final String SEPARATOR = " *, *";
+
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
     @Option(
             names = "--down",
             paramLabel = "ID",
-            split = ",",
+            split = SEPARATOR,
+            splitSynopsisLabel = ",",
             description = "Assume that these servers crash. Separate them with commas, or repeat the option.")
     private List<String> down = List.of();
 
     @Option(
             names = "--up",
             paramLabel = "ID",
-            split = ",",
+            split = SEPARATOR,
+            splitSynopsisLabel = ",",
             description = "Assume that these servers are up and healthy.")
     private List<String> up = List.of();
 

@@ -85,8 +85,8 @@ record CommandDraft(Agreed agreed, String author, DocumentDraft document) {
     }
 
     String server(String id) {
-        Set<ServerId> all = before().configuration().roster().ids();
-        if (all.stream().noneMatch(it -> it.value().equals(id))) {
+        if (!isServer(id)) {
+            Set<ServerId> all = before().configuration().roster().ids();
             throw new BadRequestException("server", "there is no server " + id + "; the servers are " + all);
         }
         return id;
@@ -94,16 +94,21 @@ record CommandDraft(Agreed agreed, String author, DocumentDraft document) {
 
     /** Reads one server, or several that are separated by commas. An id may have a comma itself. */
     List<String> servers(String ids) {
-        boolean isOneId = before().configuration().roster().ids().stream()
-                .anyMatch(it -> it.value().equals(ids));
-        return isOneId
-                ? List.of(ids)
-                : Splitter.on(',')
-                        .trimResults()
-                        .splitToStream(ids)
-                        .distinct()
-                        .map(this::server)
-                        .toList();
+        if (isServer(ids)) {
+            return List.of(ids);
+        }
+        List<String> names = Splitter.on(',').trimResults().splitToList(ids);
+        // An empty name is not skipped, because an unset variable in a script would then leave a server in service.
+        if (names.contains("")) {
+            throw new BadRequestException(
+                    "server", "\"" + ids + "\" has an empty name: separate the servers with commas, without spaces");
+        }
+        return names.stream().distinct().map(this::server).toList();
+    }
+
+    private boolean isServer(String id) {
+        return before().configuration().roster().ids().stream()
+                .anyMatch(it -> it.value().equals(id));
     }
 
     /** States orders that differ only in their server. */
@@ -122,6 +127,21 @@ record CommandDraft(Agreed agreed, String author, DocumentDraft document) {
 
     Selection select(String system, String datum) {
         return Selection.of(before(), system, datum);
+    }
+
+    /** Selects what follows the servers of a drain. In {@code flip drain a b}, the system was meant as a server. */
+    Selection selectAfter(String servers, String system, String datum) {
+        try {
+            return select(system, datum);
+        } catch (BadRequestException e) {
+            if (isServer(system) && !before().systems().containsKey(system)) {
+                throw new BadRequestException(
+                        "system",
+                        "%1$s is a server, not a system: separate the servers with commas, as in %2$s,%1$s"
+                                .formatted(system, servers));
+            }
+            throw e;
+        }
     }
 
     /** Computes a value, and reports an {@link IllegalArgumentException} as a mistake in that field. */

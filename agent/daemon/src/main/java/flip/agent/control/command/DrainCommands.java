@@ -143,7 +143,7 @@ final class DrainCommands implements CommandHandler {
             return draft.placeOrders(Lists.transform(servers, it -> Order.drain(it, note)), command.duration())
                     .undoneBy(flip("undrain", ids));
         }
-        Selection what = draft.select(command.system(), command.datum());
+        Selection what = draft.selectAfter(command.server(), command.system(), command.datum());
         Order.Metadata note = draft.metadata(command.duration(), command.reason());
         List<Order> bans =
                 Lists.transform(servers, it -> new Order(Kind.BAN, it, what.systemName(), what.group(), note));
@@ -152,6 +152,10 @@ final class DrainCommands implements CommandHandler {
     }
 
     private PlannedChange planReboot(CommandDraft draft, String id) {
+        if (servers.size() > 1) {
+            throw new BadRequestException(
+                    "server", "servers reboot one at a time: run `flip drain --for-reboot` on each of them");
+        }
         if (!id.equals(execution.self().value())) {
             throw new BadRequestException(
                     "server", "only %s itself can ask for its reboot: run the command there".formatted(id));

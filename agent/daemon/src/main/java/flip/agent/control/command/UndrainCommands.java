@@ -28,8 +28,10 @@ final class UndrainCommands {
     /** A drain that is still running makes one change after another, so the undrain that cancels it tries again. */
     static CommandResponse undrain(Execution execution, Undrain command) {
         if (!command.system().isEmpty() || !command.datum().isEmpty()) {
-            return execution.run(draft ->
-                    planUnban(draft, draft.servers(command.server()), draft.select(command.system(), command.datum())));
+            return execution.run(draft -> planUnban(
+                    draft,
+                    draft.servers(command.server()),
+                    draft.selectAfter(command.server(), command.system(), command.datum())));
         }
         for (int tries = 1; ; tries++) {
             try {

@@ -84,6 +84,11 @@ class OrdersTest {
                     address | port | 'server add', 'server': 'd', 'address': 'x:0'
                     weight | 1 to 1000 | 'server add', 'server': 'd', 'address': 'x', 'weight': 0
                     server | there is no server x | 'drain', 'server': 'a,x'
+                    server | "a," has an empty name | 'drain', 'server': 'a,', 'system': 'b'
+                    system | with commas, as in a,b | 'drain', 'server': 'a', 'system': 'b'
+                    system | with commas, as in a,b | 'undrain', 'server': 'a', 'system': 'b', 'datum': 'c'
+                    server | on each of them | 'drain', 'server': 'a,b', 'for_reboot': true
+                    datum | flip status --all | 'disable', 'datum': '9'
                     server | already | 'server add', 'server': 'b', 'address': 'x'
                     key | there is no key | 'key use', 'key': '12345678'
                     configuration | servers | 'apply', 'configuration': '{}'
