@@ -15,6 +15,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -86,6 +87,17 @@ class WhyIncidentTest {
         assertThat(run("why"))
                 .contains("Downtime: still going on for 3 of them.", "should move", "Result: no owner yet.")
                 .doesNotContain("slowest");
+    }
+
+    @Test
+    void theFailoversThatWereNotMeasuredAreCounted() throws IOException {
+        crash(FOR_GOOD, "a1", "a2");
+        List<Failover> failovers = new ArrayList<>(journal());
+        String unmeasured = ApiJson.write(failovers.get(0)).replaceFirst("(\"gap_ms\": ?)\\d+", "$1null");
+        failovers.set(0, ApiJson.read(unmeasured, Failover.class));
+
+        assertThat(run("why", failovers))
+                .containsIgnoringWhitespaces("could not measure 1 of the " + failovers.size() + " failovers");
     }
 
     @Test

@@ -111,10 +111,13 @@ final class IncidentText {
             return "still going on for " + waiting + " of them";
         }
         int moves = incident.failovers().size();
+        long unmeasured =
+                incident.failovers().stream().filter(it -> it.gapMs() == null).count();
         return incident.slowest()
                 .downtimeText()
                 .map(it -> it + " in the longest of " + moves + " failovers")
-                .orElse("unknown, because this server could not measure all " + moves + " failovers");
+                .orElse("unknown, because this server could not measure " + unmeasured + " of the " + moves
+                        + " failovers");
     }
 
     private Table table() {

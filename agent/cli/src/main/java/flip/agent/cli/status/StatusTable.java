@@ -88,8 +88,11 @@ public final class StatusTable {
             add(lines, data.all());
         } else {
             add(lines, data.withProblems());
-            String summary = "Of %d addresses and jobs, %d have no problem. `flip status --all` lists them too."
-                    .formatted(shares.size(), shares.size() - data.countProblems());
+            String summary = data.countProblems() == 0
+                    ? "None of the %d addresses and jobs has a problem. `flip status --all` lists them."
+                            .formatted(shares.size())
+                    : "Of %d addresses and jobs, %d have no problem. `flip status --all` lists them too."
+                            .formatted(shares.size(), shares.size() - data.countProblems());
             lines.add("");
             lines.add(textColors.faint(Terminal.wrapped(summary, columns)));
         }

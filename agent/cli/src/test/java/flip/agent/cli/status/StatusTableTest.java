@@ -82,6 +82,11 @@ class StatusTableTest {
                 .filteredOn(it -> it.contains("tenant"))
                 .hasSize(30);
         assertThat(shown()).doesNotContainPattern("SYSTEM +flip");
+
+        json.getAsJsonObject("systems").remove("ip");
+
+        assertThat(table.lines(StatusReport.fromJson(json.toString())))
+                .contains("None of the 30 addresses and jobs has a problem. `flip status --all` lists them.");
     }
 
     @Test
