@@ -132,6 +132,19 @@ class SimForecastTest {
         assertThat(control.run().get()).isEmpty();
     }
 
+    /** The reinstalled server answers, but has no vote until a quorum admits it, and there is none. */
+    @Test
+    void aVoterWithANewDiskDoesNotCount() {
+        assertThat(brokenBy(3, Witness.NONE, it -> {
+                    it.crash("ac");
+                    it.sim.host("a").loseDisk();
+                    it.sim.cluster().turnOn(it.sim.host("a").id());
+                    it.checker.awaitCalm();
+                    it.crash("");
+                }))
+                .isEmpty();
+    }
+
     /** The simulator sends no pings to addresses, so the silence is made up. */
     @Test
     void anAddressThatDoesNotAnswerIsNotServedUntilItMoves() {

@@ -159,6 +159,7 @@ public record NodeStatus(
      *     {@code since}; zero if there is none
      * @param suspected whether this node suspects it, because there was no round trip for L
      * @param inOtherCluster whether the server is reached, and has a lease of another cluster
+     * @param hasNewDisk whether it answers with another identity than the view has, so that a quorum has to admit it
      * @param hasAgentDied whether its last message was the last will that its driver has sent
      * @param unagreed what the server has last reported about itself, if the view does not have that yet
      */
@@ -177,6 +178,7 @@ public record NodeStatus(
             Duration behind,
             boolean suspected,
             boolean inOtherCluster,
+            boolean hasNewDisk,
             boolean hasAgentDied,
             Optional<ServerConditions> unagreed) {
         public boolean isUp() {
@@ -185,7 +187,7 @@ public record NodeStatus(
 
         /** Returns whether the server could take part in an agreement now, if it is a voter. */
         public boolean canVote() {
-            return reached && !inOtherCluster && !flags.contains(Header.Flag.DISK);
+            return reached && !inOtherCluster && !hasNewDisk && !flags.contains(Header.Flag.DISK);
         }
     }
 

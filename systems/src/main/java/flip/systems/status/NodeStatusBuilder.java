@@ -250,6 +250,7 @@ public final class NodeStatusBuilder {
                             now.since(missed == null ? now : Moment.later(changed, missed.getValue())),
                             member.suspected(),
                             member.inOtherCluster(),
+                            member.reached() && !hasVote(view, server, member),
                             member.silentSinceLastWill(),
                             membership.unagreedConditions(server, view)));
         }

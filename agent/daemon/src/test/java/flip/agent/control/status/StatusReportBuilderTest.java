@@ -221,6 +221,7 @@ class StatusReportBuilderTest {
                 behind,
                 suspected,
                 inOtherCluster,
+                false,
                 hasAgentDied,
                 unagreed);
     }
