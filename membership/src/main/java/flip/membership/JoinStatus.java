@@ -18,6 +18,7 @@ final class JoinStatus {
     private final LocalServer self;
     private final Moment startedAt;
     private Optional<Reason> reason = Optional.empty();
+    private Duration recoveryDelay = Duration.ZERO;
 
     /** A reason. {@code steady} is the same without its countdown, so that it is not reported again each time. */
     private record Reason(String sentence, String steady) {
@@ -68,7 +69,13 @@ final class JoinStatus {
 
     /** Time until this voter has run for long enough to form a cluster; negative after that. */
     Duration formationLeft(Moment now) {
-        return self.formationWait().minus(now.since(startedAt));
+        Duration wait =
+                order().isNone() ? self.formationWait() : self.formationWait().plus(recoveryDelay);
+        return wait.minus(now.since(startedAt));
+    }
+
+    void setRecoveryDelay(Duration delay) {
+        recoveryDelay = delay;
     }
 
     /**

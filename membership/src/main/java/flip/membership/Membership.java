@@ -26,6 +26,7 @@ import flip.membership.witness.Carrier;
 import flip.membership.witness.CastingVote;
 import flip.membership.witness.WitnessAnswer;
 import flip.membership.witness.WitnessStatus;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -325,6 +326,14 @@ public final class Membership {
      */
     public void setEpochFloor(long floor) {
         proposer.setEpochFloor(Math.max(0, Math.min(floor, RecoveryOrder.MAX_FLOOR)));
+    }
+
+    /**
+     * Sets how much longer than the cluster's guard a release may take. A recovered cluster forms that much later,
+     * because servers without a vote take no part in the recovery, and release only when their lease has ended (I3).
+     */
+    public void setRecoveryDelay(Duration delay) {
+        joinStatus.setRecoveryDelay(delay);
     }
 
     /** Notes that this server's drivers run, so that it could take data over at once. */

@@ -1,5 +1,6 @@
 package flip.systems;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
@@ -145,6 +146,10 @@ public final class Node {
                 persistentState,
                 random,
                 now);
+        persistentState
+                .filter(it -> !it.recovery().isNone() && !it.configurationText().isEmpty())
+                .map(it -> specCache.read(it.configurationText()))
+                .ifPresent(it -> membership.setRecoveryDelay(Comparators.max(it.extraGuard(), file.extraGuard())));
         statusBuilder = new NodeStatusBuilder(self, file.configuration(), membership, reconciler, now);
         startingDrivers.addAll(file.driversOf(self));
         if (!startingDrivers.isEmpty()) {

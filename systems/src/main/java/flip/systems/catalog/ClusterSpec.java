@@ -5,6 +5,7 @@ import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.Timing;
 import java.time.Duration;
 import java.util.Objects;
 
@@ -85,5 +86,13 @@ public record ClusterSpec(
                 .map(it -> it.supervision().linger())
                 .max(Duration::compareTo)
                 .orElse(Duration.ZERO);
+    }
+
+    /** Returns by how much the longest guard of a system exceeds that of the cluster. */
+    public Duration extraGuard() {
+        Timing timing = configuration.timing();
+        return systems.values().stream()
+                .map(it -> it.guardTime(timing).minus(timing.guard()))
+                .reduce(Duration.ZERO, Comparators::max);
     }
 }
