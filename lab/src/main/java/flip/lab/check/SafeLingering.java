@@ -22,10 +22,11 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * I24: lingering is bounded, and is never forgotten. Only a server that is up, has a lease and is not stopping begins
- * it. The address stays in the state file, and neither a new incarnation nor a last will leaves it behind. Its
- * {@code down} is requested when the time limit is over, when the lease ends, and when the agent stops. Packets are
- * only passed to a server that has lingered on that address.
+ * I24: lingering is bounded, and is never forgotten. Only a server that is up and has a lease begins it. The address
+ * stays in the state file, and neither a new incarnation nor a last will leaves it behind. Its {@code down} is
+ * requested when the time limit is over, when the lease ends, and when the node ends. A stopping server lingers only
+ * while the plan gives the address to another server, and until it yields the casting vote. Packets are only passed to
+ * a server that has lingered on that address.
  *
  * <p>That no two servers answer ARP or accept connections is I3. For {@link OneOwner}, a server stays the owner until
  * its driver has really begun to linger, and is one again from the start of the {@code alive} of a move back.
@@ -63,7 +64,7 @@ final class SafeLingering implements Invariant {
         }
         SystemSpec spec =
                 truth.document(status.view().configVersion()).systems().get(run.system());
-        if (spec == null || !spec.lingers() || !status.leased() || status.phase() != NodeStatus.Phase.RUNNING) {
+        if (spec == null || !spec.lingers() || !mayLinger(status, step)) {
             throw new Violation(
                     "I24",
                     "%s lingers on %s in the phase %s, with a lease of %d ms"
@@ -90,7 +91,7 @@ final class SafeLingering implements Invariant {
                 .row(server)
                 .computeIfAbsent(step, it -> now.plus(limit).plus(limit.dividedBy(50)));
         NodeStatus status = truth.status(server).orElseThrow();
-        if (!status.leased() || status.phase() != NodeStatus.Phase.RUNNING) {
+        if (!mayLinger(status, step)) {
             deadline = Comparators.min(deadline, now);
         }
         deadlines.put(server, step, deadline);
@@ -100,6 +101,21 @@ final class SafeLingering implements Invariant {
                     "%s still lingers on %s, %d ms after it had to end"
                             .formatted(server, step, now.minus(deadline).toMillis()));
         }
+    }
+
+    private boolean mayLinger(NodeStatus status, DatumStep step) {
+        if (status.phase() == NodeStatus.Phase.RUNNING) {
+            return status.leased();
+        }
+        boolean hasYielded = status.witness()
+                .filter(it -> it.yielded().contains(status.self()))
+                .isPresent();
+        boolean hasSuccessor = Stream.ofNullable(
+                        status.systems().get(step.datum().system()))
+                .flatMap(system -> system.groups().values().stream())
+                .filter(group -> group.data().containsKey(step.datum().datum()))
+                .anyMatch(group -> !group.owners().isEmpty());
+        return status.leased() && truth.isShutDown(status.self()) && hasSuccessor && !hasYielded;
     }
 
     @Override
