@@ -222,6 +222,10 @@ final class LocalIncarnation {
         }
     }
 
+    void askToLeave() {
+        asksToLeave = true;
+    }
+
     boolean isStopping() {
         return leaving;
     }

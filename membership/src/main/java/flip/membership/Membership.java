@@ -349,6 +349,15 @@ public final class Membership {
     }
 
     /**
+     * Asks for a view in which this server is leaving, so that its data move away. In every other respect the server
+     * goes on until {@link #leave}, which must be called at the latest when this incarnation ends.
+     */
+    public List<Effect> askToLeave(Moment now) {
+        local.askToLeave();
+        return step(now, effects -> prober.announce(now, effects));
+    }
+
+    /**
      * Begins a graceful stop, which ends with {@link Effect.Depart}.
      *
      * @param hasData whether a view can take data from this server. Then {@link #handedOver} should follow

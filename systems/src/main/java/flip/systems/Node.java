@@ -296,12 +296,30 @@ public final class Node {
     private void leave(Moment now, boolean mayWait) {
         if (!leaving) {
             leaving = true;
-            reconciler.leave();
-            boolean hasData = mayWait
-                    && reconciler.isAnythingHeld()
-                    && !reconciler.desiredState().isPaused();
-            effects.addAll(membership.leave(now, hasData));
+            reconciler.leave(now);
+            if (mayWait && reconciler.isStopWaiting()) {
+                endWaitIfDue(now);
+                if (reconciler.isStopWaiting()) {
+                    effects.addAll(membership.askToLeave(now));
+                }
+            } else {
+                stop(now, "this server must stop at once", mayWait);
+            }
+        } else if (!mayWait && reconciler.isStopWaiting()) {
+            stop(now, "the agent was asked to stop a second time", false);
         }
+    }
+
+    private void endWaitIfDue(Moment now) {
+        if (reconciler.isStopWaiting()) {
+            reconciler.whyEndWait(now, snapshot(now)).ifPresent(reason -> stop(now, reason, true));
+        }
+    }
+
+    /** Begins the stop proper, in which no connection is finished any more, for that reason. */
+    private void stop(Moment now, String reason, boolean mayHandOver) {
+        reconciler.endWait(now, reason);
+        effects.addAll(membership.leave(now, mayHandOver && reconciler.hasDataToHandOver(now)));
     }
 
     // Effects of the membership.
@@ -315,6 +333,7 @@ public final class Node {
             install(now, install.view());
         } else if (effect instanceof Effect.ReleaseAll) {
             reconciler.releaseAll(membership.incarnation().number());
+            endWaitIfDue(now); // Otherwise the next incarnation would ask to come up.
         } else if (effect instanceof Effect.Stalled) {
             // This does not take `mature` from the plan, because until the first view that is the plan of the local
             // file, which may never have been applied.
@@ -439,6 +458,7 @@ public final class Node {
         membership.outdatedSettings(reconciler.rollbacks().isAnyOutdated());
         membership.dataMissing(reconciler.isDataMissing(), reconciler.overdueGroups(now));
         updateLastWill(now, world);
+        endWaitIfDue(now);
         if (leaving && (!reconciler.isAnythingHeld() || reconciler.holdsWhileUnfit())) {
             effects.addAll(membership.handedOver(now));
         }
@@ -543,6 +563,11 @@ public final class Node {
     /** Returns whether this server was asked to leave. */
     public boolean isStopping() {
         return leaving;
+    }
+
+    /** Returns whether this server is stopping, and {@link Event.LeaveAtOnce} would end its wait for connections. */
+    public boolean isStopWaiting() {
+        return reconciler.isStopWaiting();
     }
 
     /** Returns whether this incarnation is up in the view that this node acts on. */

@@ -306,7 +306,7 @@ final class Agent {
             try (RunningNode running = new RunningNode(settings, file, group, clock, nodeServices)) {
                 adminService.attach(running, nodeServices.drivers()::reports);
                 commandExecutor.configReconciler().nodeStarted();
-                agentShutdown.attach(running::submit);
+                agentShutdown.attach(running::submit, running.loop()::isStopWaiting);
                 if (admin.isEmpty()) {
                     elections.listen(settings.elections(), settings.dataDir());
                     admin = Optional.of(AdminServer.bind(adminSockets(), adminService, this::tokens));

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -51,6 +52,7 @@ final class AgentShutdown {
     private final ScheduledThreadPoolExecutor timer = Threads.scheduler("flip-shutdown");
 
     private Consumer<Event> node = event -> {};
+    private BooleanSupplier isNodeWaiting = () -> false;
     private Duration limit;
     private Duration notifyTimeout = Duration.ZERO;
     private boolean isRequested;
@@ -111,15 +113,23 @@ final class AgentShutdown {
         timer.shutdownNow();
     }
 
-    /** Sets the current node, which gets an event when the agent is asked to stop. */
-    synchronized void attach(Consumer<Event> receiver) {
+    /**
+     * Sets the current node, which gets an event when the agent is asked to stop.
+     *
+     * @param isWaiting tells whether its stop waits for lingering connections
+     */
+    synchronized void attach(Consumer<Event> receiver, BooleanSupplier isWaiting) {
         node = receiver;
+        isNodeWaiting = isWaiting;
         if (isRequested) {
             notifyNode();
         }
     }
 
-    /** Handles a request to stop. The first one hands everything over, and a second one ends the agent at once. */
+    /**
+     * Handles a request to stop. The first one hands everything over, and a second one ends the agent at once. If the
+     * node is waiting for its connections, the second one only ends that wait, and it takes a third.
+     */
     synchronized void requestStop() {
         if (isRequested) {
             onRepeatedRequest();
@@ -142,7 +152,14 @@ final class AgentShutdown {
     }
 
     private void onRepeatedRequest() {
-        if (nanoTime.getAsLong() - requestedAtNanos >= SIGNAL_DEBOUNCE.toNanos()) {
+        if (nanoTime.getAsLong() - requestedAtNanos < SIGNAL_DEBOUNCE.toNanos()) {
+            return;
+        }
+        if (isNodeWaiting.getAsBoolean()) {
+            isNodeWaiting = () -> false; // A node that hangs would go on saying so.
+            requestedAtNanos = nanoTime.getAsLong();
+            node.accept(leaveAtOnce);
+        } else {
             Events.of(EventCode.AGENT_ABORTED)
                     .publish("asked to stop a second time: the agent exits at once, and {}", STILL_HELD);
             forcedExit.complete(true);
@@ -188,12 +205,20 @@ final class AgentShutdown {
         return longest;
     }
 
-    /** A server that stops may first wait L for its successors. */
+    /** A server that stops may first wait L for its successors, and then for its connections. */
     private static Duration longestStop(ServerId self, ClusterSpec clusterSpec) {
         return SLACK.plus(clusterSpec.configuration().timing().pingTimeout())
+                .plus(longestLinger(self, clusterSpec))
                 .plus(longestRelease(self, clusterSpec))
                 .plus(clusterSpec.configuration().witness() instanceof Witness.Store ? HANDOFF_TIME : Duration.ZERO)
                 .plus(longestNotify(self, clusterSpec));
+    }
+
+    private static Duration longestLinger(ServerId self, ClusterSpec clusterSpec) {
+        return clusterSpec.systems().values().stream()
+                .filter(it -> it.servers().contains(self))
+                .map(it -> it.supervision().linger())
+                .reduce(Duration.ZERO, Comparators::max);
     }
 
     /** Time for one run that has begun, and for the one that tells of the stop. */

@@ -51,9 +51,11 @@ class AgentShutdownTest {
     @Test
     void anAgentWhoseNodeCannotBeToldEndsAtOnce() {
         AgentShutdown agentShutdown = new AgentShutdown(SELF, LONG, () -> now.toNanos());
-        agentShutdown.attach(event -> {
-            throw new NoClassDefFoundError("flip/systems/event/Event$Leave");
-        });
+        agentShutdown.attach(
+                event -> {
+                    throw new NoClassDefFoundError("flip/systems/event/Event$Leave");
+                },
+                () -> false);
 
         agentShutdown.requestStop();
 
@@ -64,7 +66,7 @@ class AgentShutdownTest {
     void anAgentThatDoesNotLeaveEndsWhenItsTimeIsOver() {
         AgentShutdown agentShutdown = new AgentShutdown(SELF, Duration.ofMillis(50), () -> now.toNanos());
         List<Event> told = new ArrayList<>();
-        agentShutdown.attach(told::add);
+        agentShutdown.attach(told::add, () -> false);
 
         agentShutdown.requestStop();
 
@@ -116,6 +118,24 @@ class AgentShutdownTest {
     }
 
     @Test
+    void whileTheNodeWaitsForItsConnectionsItTakesAThirdRequestToEndTheAgent() {
+        AgentShutdown agentShutdown = new AgentShutdown(SELF, LONG, () -> now.toNanos());
+        List<Event> told = new ArrayList<>();
+        agentShutdown.attach(told::add, () -> true);
+        agentShutdown.requestStop();
+
+        now = now.plusSeconds(1);
+        agentShutdown.requestStop();
+        agentShutdown.requestStop();
+
+        assertThat(told).containsExactly(new Event.Leave(), new Event.LeaveAtOnce());
+        assertThat(agentShutdown.forcedExit()).isNotDone();
+        now = now.plusSeconds(1);
+        agentShutdown.requestStop();
+        assertThat(agentShutdown.forcedExit()).isDone();
+    }
+
+    @Test
     void twoSignalsAtOnceAreOneRequest() {
         AgentShutdown agentShutdown = new AgentShutdown(SELF, LONG, () -> now.toNanos());
         agentShutdown.requestStop();
@@ -132,7 +152,7 @@ class AgentShutdownTest {
         agentShutdown.requestStop();
         List<Event> told = new ArrayList<>();
 
-        agentShutdown.attach(told::add);
+        agentShutdown.attach(told::add, () -> false);
 
         assertThat(told).containsExactly(new Event.Leave());
     }

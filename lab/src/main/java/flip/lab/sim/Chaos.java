@@ -7,6 +7,7 @@ import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.View;
+import flip.systems.Node;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.HealthCheck;
 import flip.systems.catalog.Step;
@@ -177,7 +178,8 @@ final class Chaos {
                 cluster.startUnlessOff(host);
             });
         }
-        host.deliver(new Event.Leave());
+        // A second signal ends the wait for lingering connections.
+        host.deliver(host.node().filter(Node::isStopWaiting).isPresent() ? new Event.LeaveAtOnce() : new Event.Leave());
     }
 
     private void happen(Fault fault) {

@@ -100,8 +100,16 @@ class SimLingerTest {
     }
 
     @Test
-    void aStopEndsIt() {
-        assertEndsWithin(Duration.ofMillis(200), () -> a.deliver(new Event.Leave()));
+    void aStopNeitherEndsNorProlongsIt() {
+        moveTo("b");
+        sim.run(LINGER.toMillis() / 2);
+
+        a.deliver(new Event.Leave());
+
+        sim.run(LINGER.toMillis() / 2 - 1000);
+        assertThat(b.passesTo(ADDRESS)).contains("a");
+        sim.run(1500);
+        assertThat(sim.cluster().holds().lingering(a.id())).isEmpty();
     }
 
     @Test

@@ -49,7 +49,9 @@ class SimStatusTest {
         }
 
         Stage(SimConfig plain) {
-            spec = plain.systems().get(0).with(SimConfigs.health(false, FailbackPolicy.IMMEDIATE));
+            SystemSpec first = plain.systems().get(0);
+            spec = first.with(SimConfigs.health(false, FailbackPolicy.IMMEDIATE)
+                    .withLinger(first.supervision().linger()));
             sim = SimFixture.with(plain.with(ImmutableList.of(spec)));
             cluster = sim.cluster();
             cluster.servesLeavers(false);
@@ -326,6 +328,22 @@ class SimStatusTest {
 
         assertThat(crash.senders()).containsExactly("b");
         assertThat(deadService.senders()).containsExactly("b", "a");
+    }
+
+    @Test
+    void aStopThatFinishesConnectionsForMinutesSendsNoMail() {
+        SimConfig driven =
+                SimFixture.driven(SimFixture.simConfig(2, 2, TIMING, "x")).witnessedBy(SimWitness.STORE);
+        SystemSpec spec = driven.systems().get(0);
+        Stage stage = new Stage(
+                driven.with(ImmutableList.of(spec.with(spec.supervision().withLinger(Duration.ofMinutes(2))))));
+        stage.a.connections().makeEndless();
+
+        stage.then(100, it -> it.a.deliver(new Event.Leave()));
+
+        assertThat(stage.a.isRunning()).isTrue();
+        assertThat(stage.verdict()).isEqualTo(Verdict.DEGRADED);
+        assertThat(stage.then(60, it -> {}).mails()).isEmpty();
     }
 
     @Test

@@ -3,20 +3,21 @@ package flip.systems.diagnosis;
 import com.google.common.collect.EnumMultiset;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedSet;
-import com.google.common.collect.Maps;
 import com.google.common.collect.Multiset;
 import flip.membership.protocol.ServerId;
 import flip.systems.status.NodeStatus;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
  * Everything that is wrong with a cluster at one moment, as one server sees it.
  *
  * @param findings errors and warnings, the worst first
- * @param stopped servers that were shut down cleanly or have not started yet, and so may just be rebooting
+ * @param stopped servers that are being or were shut down cleanly, or have not started yet, and so may just be
+ *     rebooting
  * @param failuresTolerated how many more servers may fail, whichever they are, without an outage
  */
 public record Diagnosis(
@@ -43,10 +44,15 @@ public record Diagnosis(
         return new Diagnosis(
                 status.self(),
                 ProblemFinder.find(status, facts),
-                ImmutableSortedSet.copyOf(Maps.filterValues(
-                                status.servers(), it -> it.state() == NodeStatus.AgreedState.OUT && !it.hasAgentDied())
-                        .keySet()),
+                status.servers().entrySet().stream()
+                        .filter(it -> hasStopped(it.getValue()) || status.isFinishingStop(it.getKey()))
+                        .map(Map.Entry::getKey)
+                        .collect(ImmutableSortedSet.toImmutableSortedSet(Comparator.naturalOrder())),
                 facts.isPaused() ? 0 : Redundancy.failuresTolerated(status, facts.systems()));
+    }
+
+    private static boolean hasStopped(NodeStatus.ServerStatus server) {
+        return server.state() == NodeStatus.AgreedState.OUT && !server.hasAgentDied();
     }
 
     /** Returns this diagnosis with one more finding. */

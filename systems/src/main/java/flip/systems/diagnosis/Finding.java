@@ -48,6 +48,10 @@ public record Finding(
         /** It was voted down, and its agent answers again. */
         RETURNING,
 
+        // SERVER_LEAVING.
+        /** The server is only finishing its connections. */
+        LINGERING,
+
         // SERVER_BEHIND and WITNESS_UNREACHED.
         /** The fault is this server's own, so it does not depend on another server's report. */
         LOCAL,

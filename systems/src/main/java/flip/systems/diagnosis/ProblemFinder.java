@@ -223,7 +223,9 @@ final class ProblemFinder {
             case DISK -> addUnlessOwn(ProblemCode.DISK_FAILED, id);
             case OUTDATED_SETTINGS -> addUnlessOwn(ProblemCode.OUTDATED_SETTINGS, id);
             case SLOW_DISK -> add(ProblemCode.DISK_SLOW, id);
-            case LEAVING -> add(ProblemCode.SERVER_LEAVING, id);
+            case LEAVING ->
+                findings.add(Finding.of(ProblemCode.SERVER_LEAVING, id)
+                        .because(status.isFinishingStop(id) ? Cause.LINGERING : Cause.NONE));
             case DETOUR -> add(ProblemCode.DETOUR, id);
         }
     }

@@ -173,6 +173,9 @@ public sealed interface Event {
     /** An operator wants this server to hand everything over, and to leave. */
     record Leave() implements Event {}
 
-    /** The agent is about to fail, so it releases everything without waiting for a handover, and leaves. */
+    /**
+     * The agent is about to fail, or an operator cuts a stop with {@code linger} short. The node releases everything
+     * without waiting for a handover or for connections, and leaves.
+     */
     record LeaveAtOnce() implements Event {}
 }

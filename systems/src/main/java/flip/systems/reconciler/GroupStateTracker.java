@@ -151,6 +151,9 @@ public final class GroupStateTracker {
                 stop(tracked);
             } else if (isSwept && !isLeaving) {
                 next(now, tracked, isMember).ifPresent(state -> report(tracked, state));
+            } else if (isOwner(tracked) && isLingering(tracked)) {
+                // As in a drain, the hook must now make the service close its keep-alive connections.
+                report(tracked, State.STANDBY);
             }
         }
         Moment due = regrantDue.isAfter(now) ? Moment.earlier(regrantDue, cutOffAt) : cutOffAt;
@@ -207,6 +210,10 @@ public final class GroupStateTracker {
 
     private boolean isHeld(Tracked tracked) {
         return tracked.data.stream().anyMatch(holdings::isHeld);
+    }
+
+    private boolean isLingering(Tracked tracked) {
+        return tracked.data.stream().noneMatch(holdings::isOwned) && isHeld(tracked);
     }
 
     private boolean isOurs(PlacedGroup placed) {

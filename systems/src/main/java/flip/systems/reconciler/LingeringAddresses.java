@@ -87,9 +87,7 @@ final class LingeringAddresses {
         this.actions = actions;
     }
 
-    /**
-     * Returns whether an address that has to go may linger, provided that this server has a lease and is not stopping.
-     */
+    /** Returns whether an address that has to go may linger, provided that this server has a lease and the time. */
     boolean mayBegin(Holding holding) {
         return holding.isIntact() && isAllowed(holding);
     }
@@ -196,6 +194,11 @@ final class LingeringAddresses {
         }
     }
 
+    /** Makes {@code down} due for all addresses that linger. */
+    void endAll(Moment now, String reason) {
+        List.copyOf(entries.values()).stream().filter(Entry::hasBegun).forEach(it -> end(now, it, reason));
+    }
+
     private Optional<String> whyEnd(Moment now, Entry entry, boolean isEntitled, boolean isReleasingAll) {
         Holding holding = entry.holding;
         List<ServerId> owners = desiredState.plan().owners(holding.name());
@@ -277,10 +280,6 @@ final class LingeringAddresses {
         for (List<LingeringAddress> part : Lists.partition(addresses, Message.Lingering.MAX_ADDRESSES)) {
             actions.add(new Action.ReportLingering(others, new Message.Lingering(system, ImmutableList.copyOf(part))));
         }
-    }
-
-    boolean isAny() {
-        return !entries.isEmpty();
     }
 
     Stream<FormerOwner> list() {

@@ -65,6 +65,7 @@ public final class Reconciler {
     private final LingeringAddresses lingering;
     private final KeptConnections kept;
     private final FormerOwners formerOwners;
+    private final LingeringStop lingeringStop;
     private final Releaser releaser;
     private final Acquirer acquirer;
     private final ConflictResolver conflictResolver;
@@ -108,6 +109,7 @@ public final class Reconciler {
         healthReporter = new HealthReporter(desiredState, holdings);
         lingering = new LingeringAddresses(desiredState, holdings, rollbacks, healthReporter, actions);
         formerOwners = new FormerOwners(desiredState, holdings, actions);
+        lingeringStop = new LingeringStop(desiredState, holdings);
         lastWill = new LastWillTracker();
         kept = new KeptConnections(desiredState, holdings, runs, lingering, lastWill, actions);
         releaser = new Releaser(self, desiredState, holdings, rollbacks, runs, lingering, kept, actions);
@@ -177,18 +179,48 @@ public final class Reconciler {
         releaser.planned(before, plan);
         kept.planned(before, plan);
         formerOwners.planned(now, before);
+        lingeringStop.planned(plan);
         states.planned();
         pingFormerOwners();
         trigger.change();
     }
 
     /** Notes that this server must not end before it has released everything. */
-    public void leave() {
+    public void leave(Moment now) {
         leaving = true;
         kept.close();
-        if (lingering.isAny()) {
+        lingeringStop.begin(now);
+    }
+
+    /** Returns whether this server is stopping, but first finishes its connections ({@link LingeringStop}). */
+    public boolean isStopWaiting() {
+        return lingeringStop.isWaiting();
+    }
+
+    /** Returns why a stop must not wait for its connections any longer; empty if it may, or does not wait. */
+    public Optional<String> whyEndWait(Moment now, MembershipSnapshot snapshot) {
+        if (!lingeringStop.isWaiting()) {
+            return Optional.empty();
+        } else if (releasingAll || !swept) {
+            return Optional.of("this server releases everything");
+        }
+        return holdsWhileUnfit()
+                ? Optional.of("this server has become unhealthy")
+                : lingeringStop.whyEnd(now, snapshot);
+    }
+
+    /** Ends the wait of a stop, and with it all lingering. */
+    public void endWait(Moment now, String reason) {
+        if (lingeringStop.isWaiting()) {
+            lingeringStop.end();
+            lingering.endAll(now, reason);
             trigger.change();
         }
+    }
+
+    /** Returns whether a stopping server holds data that it may serve until their successors are ready. */
+    public boolean hasDataToHandOver(Moment now) {
+        return lingeringStop.isHandingOver(now) && isAnythingHeld() && !desiredState.isPaused();
     }
 
     /**
@@ -413,7 +445,7 @@ public final class Reconciler {
             pingFormerOwners();
         }
         acquirer.repair(now, snapshot, isActive(snapshot));
-        releaser.start(now, snapshot, releasingAll, leaving);
+        releaser.start(now, snapshot, releasingAll, leaving, !leaving || lingeringStop.isWaiting());
         if (isActive(snapshot) && snapshot.mayHold(now, desiredState.self())) {
             kept.startLingering(snapshot.leaseUntil());
         }
@@ -563,6 +595,7 @@ public final class Reconciler {
     public Moment wakeAt() {
         Moment wakeAt = Moment.earlier(trigger.wakeAt(), Moment.earlier(lastWill.wakeAt(), settlement.wakeAt()));
         wakeAt = Moment.earlier(wakeAt, kept.wakeAt());
+        wakeAt = Moment.earlier(wakeAt, lingeringStop.wakeAt());
         return Moment.earlier(wakeAt, Moment.earlier(lingering.wakeAt(), formerOwners.wakeAt()));
     }
 

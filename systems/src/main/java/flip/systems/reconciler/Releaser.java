@@ -189,10 +189,14 @@ final class Releaser {
         }
     }
 
-    /** Starts every {@code down} that is due, as far as the limit of parallel runs allows. */
-    void start(Moment now, MembershipSnapshot snapshot, boolean all, boolean leaving) {
+    /**
+     * Starts every {@code down} that is due, as far as the limit of parallel runs allows.
+     *
+     * @param mayLinger false once a stop no longer waits for connections
+     */
+    void start(Moment now, MembershipSnapshot snapshot, boolean all, boolean leaving, boolean mayLinger) {
         boolean entitled = snapshot.isLeased(now) && snapshot.isUp(self);
-        lingering.endIfNeeded(now, entitled, all || leaving);
+        lingering.endIfNeeded(now, entitled, all || !mayLinger);
         List<Holding> due;
         if (desiredState.isPaused() && entitled && !all) {
             // During a pause, only lingering addresses are released. That is safe, because nobody takes over from a
@@ -211,7 +215,7 @@ final class Releaser {
             }
             boolean urgent = isUrgent(holding, snapshot.isLeased(now));
             ConfiguredDatum datum = holding.configuredDatum();
-            if (entitled && !all && !leaving && lingering.mayBegin(holding)) {
+            if (entitled && !all && mayLinger && lingering.mayBegin(holding)) {
                 if (runs.isRoomFor(Verb.LINGER, datum.spec(), holding.position())) {
                     lingering.requested(holding);
                     holdings.startDown(holding, runs.startLinger(holding, actions));

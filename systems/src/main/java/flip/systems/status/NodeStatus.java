@@ -86,6 +86,15 @@ public record NodeStatus(
                 .collect(ImmutableList.toImmutableList());
     }
 
+    /** Returns whether a server is stopping and still finishes its connections. */
+    public boolean isFinishingStop(ServerId id) {
+        ServerStatus server = servers.get(id);
+        return server != null
+                && server.isUp()
+                && !view.isAvailable(id)
+                && lingering.stream().anyMatch(it -> it.server().equals(id));
+    }
+
     /** Servers that are up, and hold data with other settings than those in force. */
     public ImmutableSet<ServerId> outdatedServers() {
         return ImmutableSet.copyOf(Maps.filterValues(

@@ -53,7 +53,7 @@ public final class Remedies {
             case SERVER_BEHIND ->
                 "Look for a slow `down` script or a full disk on that server, or for a network that drops large packets.";
             case SERVER_LEAVING ->
-                "Wait for its `down` scripts to finish. The log on that server shows which of them are still running.";
+                "Wait for its `down` scripts, or with `linger` its connections, to finish. The log on that server shows what is left.";
             case NO_LEASE ->
                 "A server needs a lease to acquire addresses, and gets it from the answers to its heartbeats. Run `flip"
                         + " doctor` on that server to check that it reaches the other servers or the witness.";

@@ -89,6 +89,7 @@ public final class NodeLoop {
     private final LinkProber links;
     private final List<NodeAdapter> adapters;
     private final World world;
+    private volatile boolean isStopWaiting;
     private final SnapshotPublisher snapshots;
     private final CompletableFuture<NodeExit> nodeExit = new CompletableFuture<>();
 
@@ -263,6 +264,11 @@ public final class NodeLoop {
         return lease.remaining();
     }
 
+    /** Returns whether a stop was waiting for its connections at the last step. Any thread may call this. */
+    public boolean isStopWaiting() {
+        return isStopWaiting;
+    }
+
     /** Status of the node. Only on the event loop. */
     public NodeStatus status() {
         return node.status(clock.now());
@@ -373,6 +379,7 @@ public final class NodeLoop {
         }
         compareClocks(); // Before each use of a lease.
         step(event);
+        isStopWaiting = node.isStopWaiting();
         for (NodeAdapter adapter : adapters) {
             adapter.stepped(event);
         }

@@ -45,6 +45,16 @@ class GuidesTest {
             systemctl start haproxy flip
             """;
 
+    /**
+     * Starts the job of {@code systemctl reboot}, which stops all services. This target then leaves systemd running.
+     */
+    private static final String SHUT_DOWN = """
+            cp /lib/systemd/system/shutdown.target /etc/systemd/system
+            printf '[Unit]\\nDefaultDependencies=no\\nRequires=shutdown.target\\nAfter=shutdown.target\\n' >/etc/systemd/system/reboot.target
+            systemctl daemon-reload
+            systemctl start reboot.target --job-mode=replace-irreversibly --no-block
+            """;
+
     /** bin/test installs these programs from conda-forge. */
     private static final Path KUBERNETES = Repository.root().resolve("target/kubernetes/bin");
 
@@ -96,8 +106,7 @@ class GuidesTest {
         awaitWorkers(second, "");
     }
 
-    @Test
-    void haproxyAnswersFromABalancerThatWorks() throws IOException {
+    private Guide setUpHaproxy() throws IOException {
         Guide guide = prepare("haproxy", "web");
         connectBySwitch();
         router.run("ip address add 10.0.0.11/24 dev br0");
@@ -118,6 +127,12 @@ class GuidesTest {
         guide.follow("Set it up");
         awaitBalancer("web1");
         awaitHealthy();
+        return guide;
+    }
+
+    @Test
+    void haproxyAnswersFromABalancerThatWorks() throws IOException {
+        Guide guide = setUpHaproxy();
         for (int reloads = 0; reloads < 3; reloads++) {
             first.run("systemctl reload haproxy");
             awaitHealthy();
@@ -158,11 +173,7 @@ class GuidesTest {
         owners.forEach(SystemdHost::harden);
         for (int turn = 0; turn < 3; turn++) {
             SystemdHost owner = owners.get(turn % 2);
-            owner.awaitSuccess("flip wait --healthy --timeout 0s; nft list tables | grep linger");
-            router.run(
-                    "rm -f /run/got /run/result; systemd-run sh -c 'curl -fsS -o /run/got %s/big; echo $? >/run/result'"
-                            .formatted(SHARED_ADDRESS));
-            router.awaitSuccess("test -s /run/got");
+            beginDownloadFrom(owner);
 
             assertThat(owner.run("flip drain --for-reboot 2>&1")).containsPattern("finishes \\d+ connection");
             owner.run(REBOOT);
@@ -173,6 +184,47 @@ class GuidesTest {
         }
         first.run("flip failback");
         awaitBalancer("web1");
+    }
+
+    private void beginDownloadFrom(SystemdHost owner) {
+        owner.awaitSuccess("flip wait --healthy --timeout 0s; nft list tables | grep linger");
+        router.run("rm -f /run/got /run/result; systemd-run sh -c 'curl -fsS -o /run/got %s/big; echo $? >/run/result'"
+                .formatted(SHARED_ADDRESS));
+        router.awaitSuccess("test -s /run/got");
+    }
+
+    /** A client keeps its connection busy, so each stop would last for all of linger unless notify reloads HAProxy. */
+    @Test
+    void withLingerAPlainRebootAndARestartOfTheAgentBreakNoDownload() throws IOException {
+        setUpHaproxy().follow("Keep connections in a planned move");
+        router.run("systemd-run --unit busy curl -fsS --fail-early --rate 20/s '%s/?[1-100000]'"
+                .formatted(SHARED_ADDRESS));
+
+        beginDownloadFrom(first);
+        first.run(SHUT_DOWN);
+        awaitBalancer("web2");
+        second.awaitSuccess("flip status | grep 'web1 is stopping, and first finishes its open connections'");
+        first.run("! systemctl reload haproxy");
+        first.awaitSuccess("systemctl is-active reboot.target");
+        router.awaitSuccess("grep -x 0 /run/result");
+        first.run("! systemctl is-active haproxy");
+        first.run(REBOOT);
+
+        beginDownloadFrom(second);
+        second.run("systemctl restart flip");
+        router.awaitSuccess("grep -x 0 /run/result");
+        awaitBalancer("web1");
+        router.run("systemctl is-active busy");
+        owners.forEach(host -> assertThat(host.run("cat /run/flip.log"))
+                .contains("because the last one has ended")
+                .doesNotContain("notify hook failed", "time limit"));
+
+        beginDownloadFrom(first);
+        // The agent takes signals within one second for a single one.
+        first.run("systemctl stop --no-block flip; sleep 2; systemctl kill --kill-who=main flip");
+        first.awaitSuccess("test $(systemctl is-active flip) = inactive");
+        assertThat(first.run("cat /run/flip.log")).contains("because the agent was asked to stop a second time");
+        awaitBalancer("web2");
     }
 
     @Test

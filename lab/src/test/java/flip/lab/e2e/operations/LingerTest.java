@@ -224,7 +224,7 @@ class LingerTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"crash", "cut", "stop", "check", "flush", "driver", "agent"})
+    @ValueSource(strings = {"crash", "cut", "check", "flush", "driver", "agent"})
     @Tag("long")
     void aFaultOfTheFormerOwnerCostsOnlyItsConnections(String fault) {
         prepare("2 min").with("ip", "{'health': [{'tcp': '127.0.0.1:80', 'fall': 1}]}");
@@ -238,7 +238,6 @@ class LingerTest {
                             .cut(
                                     List.of(fixture.host(FORMER)),
                                     fixture.lab().hosts().others(fixture.host(FORMER)));
-                case "stop" -> fixture.agents().agent(FORMER).signal(Daemon.TERM);
                 case "check" ->
                     on(FORMER)
                             .run(
@@ -253,6 +252,24 @@ class LingerTest {
             assertThat(old.ask()).isEqualTo(Session.RESET);
             assertThat(fresh.ask()).isEqualTo(OWNER);
         }
+    }
+
+    @Test
+    @Tag("long")
+    void aStoppingAgentHandsOverAtOnceAndEndsWithItsLastConnection() {
+        prepare("2 min");
+        start();
+        Daemon agent = fixture.agents().agent(FORMER);
+        try (Session old = proxies.awaitSession(address, FORMER)) {
+            agent.signal(Daemon.TERM);
+
+            proxies.awaitAnswer(address, OWNER);
+            assertThat(agent.awaitEnd(Timings.TOLERANT.pingTimeout().multipliedBy(2)))
+                    .isFalse();
+            assertThat(old.ask()).isEqualTo(FORMER);
+        }
+        assertThat(agent.awaitEnd(TIMEOUT)).isTrue();
+        assertThat(agent.exitCode()).isZero();
     }
 
     @Test

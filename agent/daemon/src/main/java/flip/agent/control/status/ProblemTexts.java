@@ -159,7 +159,12 @@ final class ProblemTexts {
             case DISK_FAILED -> ofServer(finding, "cannot write to its disk, so it cannot vote");
             case DISK_SLOW ->
                 ofServer(finding, "has a slow disk: a write to data_dir takes over 0.5 s, which delays failovers");
-            case SERVER_LEAVING -> ofServer(finding, "is leaving, but has not finished releasing what it holds");
+            case SERVER_LEAVING ->
+                ofServer(
+                        finding,
+                        finding.cause() == Finding.Cause.LINGERING
+                                ? "is stopping, and first finishes its open connections"
+                                : "is leaving, but has not finished releasing what it holds");
             case DETOUR ->
                 ofServer(finding, "reaches another server only through a third one, because the direct link is broken");
             case OUTDATED_SETTINGS -> outdated(finding);
