@@ -30,7 +30,10 @@ final class RandomCommands {
     /** Longest {@code --for} of an order. */
     static final Duration MAX_LIFETIME = Duration.ofSeconds(10);
 
-    /** The orders that an operator gives directly. The other kinds are steps of a command. */
+    /** One in this many times, an operator also disables or enables a group. */
+    private static final int DISABLE_SHARE = 3;
+
+    /** The orders that an operator gives directly, apart from a disable. The other kinds are steps of a command. */
     private static final ImmutableList<Order.Kind> KINDS =
             ImmutableList.copyOf(EnumSet.range(Order.Kind.DRAIN, Order.Kind.FAILBACK));
 
@@ -41,6 +44,9 @@ final class RandomCommands {
     /** Stream of its own, because it was added later. */
     private final RandomGenerator commands;
 
+    /** Has its own stream, so that it does not change which other orders a seed gives. */
+    private final RandomGenerator disables;
+
     /** Runs something after so many nanoseconds, unless the faults have ended by then. */
     private final BiConsumer<Long, Runnable> later;
 
@@ -49,6 +55,7 @@ final class RandomCommands {
         this.cluster = cluster;
         this.later = later;
         commands = cluster.simulation().random("commands");
+        disables = cluster.simulation().random("disables");
         this.all = all;
         this.random = random;
     }
@@ -69,6 +76,24 @@ final class RandomCommands {
                     random.nextBoolean() ? 0 : random.nextLong(cluster.guard().toNanos());
             cluster.simulation().after(apart, () -> cluster.proposer().propose(any(cluster.hosts()), this::anyOrder));
         }
+        if (disables.nextInt(DISABLE_SHARE) == 0) {
+            later.accept(disables.nextLong(MAX_LIFETIME.toNanos()), this::disableOrEnable);
+        }
+    }
+
+    /** Runs {@code flip disable}, with or without a time limit, or {@code flip enable} if the group is disabled. */
+    private void disableOrEnable() {
+        SystemSpec system = any(cluster.simConfig().systems(), disables);
+        long atMillis = cluster.elapsed().toMillis();
+        long untilMillis = disables.nextBoolean() ? atMillis + 1 + disables.nextLong(MAX_LIFETIME.toMillis()) : 0;
+        Order order = Order.disable(
+                system.name(),
+                any(system.groups(), disables).name(),
+                new Order.Metadata("operator", atMillis, untilMillis, ""));
+        cluster.proposer()
+                .propose(
+                        any(cluster.hosts(), disables),
+                        draft -> draft.removeIf(order::replaces).hasOtherOrdersOrKeys() ? draft : draft.add(order));
     }
 
     /**
@@ -213,6 +238,10 @@ final class RandomCommands {
     }
 
     private <T> T any(List<T> some) {
-        return some.get(random.nextInt(some.size()));
+        return any(some, random);
+    }
+
+    private static <T> T any(List<T> some, RandomGenerator stream) {
+        return some.get(stream.nextInt(some.size()));
     }
 }
