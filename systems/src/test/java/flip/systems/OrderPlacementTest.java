@@ -7,7 +7,9 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
 import flip.membership.Notice;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Document;
 import flip.systems.catalog.FailbackPolicy;
 import flip.systems.catalog.Order;
@@ -15,8 +17,10 @@ import flip.systems.catalog.Order.Kind;
 import flip.systems.catalog.Program;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
+import flip.systems.command.Handover;
 import flip.systems.event.RunOutcome;
 import flip.systems.placement.DocumentDraft;
+import flip.systems.placement.Move;
 import flip.systems.status.NodeStatus;
 import flip.systems.status.NodeStatus.Outage;
 import java.time.Duration;
@@ -105,6 +109,14 @@ class OrderPlacementTest {
             assertThatThrownBy(() -> putIntoOneGroup(name))
                     .hasMessage("ip/y would stop, because it would be in a disabled group: first run `flip enable`");
         }
+    }
+
+    @Test
+    void anEnabledDatumGetsTheTimeForItsAlive() {
+        Move enabled = new Move(new DatumName("ip", "x"), ImmutableList.of(), ImmutableList.of(Given.id("a")));
+
+        assertThat(new Handover(file, View.NONE, List.of(enabled)).timeout())
+                .isEqualTo(Given.ip(file).totalTimeout());
     }
 
     @Test

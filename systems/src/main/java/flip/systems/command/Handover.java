@@ -6,6 +6,7 @@ import flip.membership.protocol.View;
 import flip.systems.catalog.Backoff;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.Move;
 import java.time.Duration;
@@ -39,9 +40,18 @@ public record Handover(ClusterSpec document, View before, List<Move> moves) {
                         .orElse(1);
                 long turns = Math.min(count, (count - 1) / spec.parallel() + largest);
                 total = total.plus(timeoutOfOne(spec).multipliedBy(turns));
+            } else if (spec.has(Step.SCRIPTS) && isAnyGained(spec)) {
+                // A new or enabled datum gets the time for one alive, because a failure would not end the wait.
+                total = total.plus(spec.totalTimeout());
             }
         }
         return total;
+    }
+
+    private boolean isAnyGained(SystemSpec spec) {
+        return moves.stream()
+                .anyMatch(it ->
+                        it.datum().system().equals(spec.name()) && !it.gainers().isEmpty());
     }
 
     /** Time that the configuration allows for one run of its slowest script. */
