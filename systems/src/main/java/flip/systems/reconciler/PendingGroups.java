@@ -86,8 +86,8 @@ public final class PendingGroups {
     }
 
     /**
-     * Takes a new plan. A group that was removed or changed is forgotten, along with its failures. If a group now
-     * belongs to another server, this one stops waiting for its release.
+     * Takes a new plan. A group that was removed, changed or disabled is forgotten, along with its failures. If a group
+     * now belongs to another server, this one stops waiting for its release.
      */
     void planned(Moment now, Plan plan) {
         view = plan.view();
@@ -121,6 +121,8 @@ public final class PendingGroups {
     private boolean isUnchanged(PlacedGroup former, Plan plan) {
         PlacedGroup placed = plan.groups().get(former.name());
         return placed != null
+                // The failures of a disabled group would keep the cluster degraded, and outlast its repair.
+                && !placed.group().isDisabled()
                 && placed.group().data().equals(former.group().data())
                 && placed.spec().steps().equals(former.spec().steps())
                 && placed.spec().supervision().equals(former.spec().supervision())

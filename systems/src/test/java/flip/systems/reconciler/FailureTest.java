@@ -15,7 +15,9 @@ import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Server;
 import flip.systems.Given;
 import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.Order;
 import flip.systems.catalog.SystemSpec;
+import flip.systems.placement.DocumentDraft;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -71,6 +73,27 @@ class FailureTest {
         assertThat(stage.reconcile()).contains("alive 1");
 
         assertThat(stage.failsToAcquire("1")).containsExactly("down 1", "exclude [1]");
+    }
+
+    /** The cluster would otherwise stay degraded, and alert about a datum that the operator has set aside. */
+    @Test
+    void aDisableEndsTheFailuresOfItsGroup() {
+        ReconcilerFixture stage = ReconcilerFixture.of("a");
+        stage.says("b", 2);
+        stage.says("c", 2);
+        stage.installs(view(1, CATALOG, "b", "c"), CATALOG);
+        stage.installs(view(2, CATALOG, "a", "b", "c"), CATALOG);
+        stage.reconcile();
+        assertThat(stage.failsToAcquire("1")).contains("exclude [1]");
+        stage.releases("1");
+        ClusterSpec next = new DocumentDraft(CATALOG, view(2, CATALOG, "a", "b", "c"))
+                .add(Order.disable("ip", "1", new Order.Metadata("root@a", 1, 0, "")))
+                .build("root@a", "ip/1 is disabled");
+
+        stage.installs(view(3, next, "a", "b", "c"), next);
+
+        assertThat(stage.reconcile()).contains("exclude []");
+        assertThat(stage.state("1")).isEqualTo(HoldingState.DOWN);
     }
 
     /** Its {@code down} may be missing as well. Then the datum would count as held for ever. */
