@@ -64,6 +64,14 @@ class SimWitnessTest {
         assertThat(Seed.run(seed, Swarm.ALL.withGateway()).violation()).isEmpty();
     }
 
+    /** In this seed, the server with the casting vote stalls for 25 s, and has a lease again as soon as it wakes. */
+    @Test
+    void theStallOfAWinnerCountsAsDowntime() {
+        Swarm swarm = Swarm.ALL.withGateway().always(Fault.ORDERS);
+
+        assertThat(Seed.run(107020022, swarm).violation()).isEmpty();
+    }
+
     @Test
     void aStoreThatIgnoresTheConditionIsFoundOutBeforeAnyFailure() {
         SimFixture pair = pair("x");

@@ -11,6 +11,7 @@ import flip.systems.placement.PlacedGroup;
 import flip.systems.placement.Plan;
 import flip.systems.reconciler.HoldingState;
 import flip.systems.reconciler.Reconciler;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -42,6 +43,10 @@ final class ServiceEvidence {
     private Plan plan;
     private Moment sampledAt = Moment.NEVER;
     private Moment validFrom = Moment.NEVER;
+    private Moment updatedAt = Moment.FOREVER;
+
+    /** Until then, what this server believes that it holds is no evidence. */
+    private Moment doubtedUntil = Moment.NEVER;
 
     ServiceEvidence(ServerId self, Node node) {
         this.self = self;
@@ -51,6 +56,13 @@ final class ServiceEvidence {
 
     /** Takes note of the node's state after a step. */
     void update(Moment now) {
+        // With the casting vote, a server has a lease again in its first step after a stall, and hears only later that
+        // its driver has released everything meanwhile.
+        Duration lease = plan.timing().pingTimeout();
+        if (now.isAfter(updatedAt) && now.since(updatedAt).compareTo(lease) >= 0) {
+            doubtedUntil = now.plus(lease);
+        }
+        updatedAt = now;
         if (node.plan() != plan) {
             sampleOthers();
             plan.groups().values().forEach(placed -> lastHeld(placed).ifPresent(at -> note(placed, at)));
@@ -104,7 +116,7 @@ final class ServiceEvidence {
     }
 
     private boolean isLeased(Moment now) {
-        return node.isUp() && node.leaseUntil().isAfter(now);
+        return node.isUp() && node.leaseUntil().isAfter(now) && now.isAfter(doubtedUntil);
     }
 
     private void sampleOthers() {
