@@ -117,6 +117,8 @@ public final class Keepalived implements Contender {
                 "/usr/sbin/keepalived",
                 "--dont-fork",
                 "--log-console",
+                // Without a syslog daemon, each line would go to the machine's slow serial console.
+                "--no-syslog",
                 "--log-detail",
                 "--vrrp",
                 "--use-file=" + file,
