@@ -20,7 +20,7 @@ final class AddressPool implements AutoCloseable {
 
     private static final String NETWORK = "192.168.0.0/16";
     private static final Duration QUESTION_PERIOD = Duration.ofMillis(20);
-    private static final Duration TIMEOUT = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private final List<String> servers;
     private final List<String> addresses;

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /** Times what users call on one server of a running cluster: the commands, the metrics and the web UI. */
 final class InterfaceTimes {
     private static final String URL = "http://127.0.0.1:" + MonitoringLoad.PORT + "/";
-    private static final Duration TIMEOUT = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     /** Resolves, in the frame that first shows an address, to the milliseconds since the page was requested. */
     private static final String FIRST_PAINT = """
@@ -99,7 +99,7 @@ final class InterfaceTimes {
         // After the crash the cluster is degraded, which is the exit code 1 of flip status.
         boolean isVerdict = arguments[0].equals("status") && result.output().contains("degraded");
         if (result.exitCode() != 0 && !isVerdict) {
-            throw new IllegalStateException(measure + " ended with " + result.exitCode() + ": " + result.output());
+            throw new IllegalStateException(measure + " ended with " + result.exitCode() + "\n" + result.output());
         }
     }
 }

@@ -8,14 +8,17 @@ import flip.lab.e2e.Hosts;
 import flip.lab.e2e.Repository;
 import flip.lab.measure.Keepalived;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
@@ -44,7 +47,7 @@ public final class ManyAddresses implements Callable<Integer> {
             A start or a failover is over when the last address is on a server, and a client has an answer from each of a sample of %d.
             Memory and processor are those of one idle server, %d s after the start. The commands that read run after the crash,
             and each time includes the start of the command. The web UI counts as painted when Chromium shows the first address.
-            Each figure is the median of %d runs.""";
+            Each figure is a median, and the number of runs is %d.""";
 
     @Option(names = "--servers", paramLabel = "N", split = ",", description = "From 2 to 10. Default: 2,6.")
     private List<Integer> serverCounts = List.of(2, 6);
@@ -62,6 +65,8 @@ public final class ManyAddresses implements Callable<Integer> {
     private final Table<String, String, Samples> table =
             Tables.newCustomTable(new LinkedHashMap<>(), LinkedHashMap::new);
 
+    private final List<String> failures = new ArrayList<>();
+
     private record Size(int servers, int addresses) {
         @Override
         public String toString() {
@@ -76,7 +81,7 @@ public final class ManyAddresses implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() {
         Optional<String> whyNot = whyNot();
         if (whyNot.isPresent()) {
             System.err.println("cannot measure: " + whyNot.get());
@@ -86,14 +91,26 @@ public final class ManyAddresses implements Callable<Integer> {
             for (int servers : serverCounts) {
                 for (int addresses : addressCounts) {
                     Size size = new Size(servers, addresses);
-                    measureFlip(size);
-                    measureGroups(size);
-                    measureKeepalived(size);
+                    attempt(size, this::measureFlip);
+                    attempt(size, this::measureChanges);
+                    attempt(size, this::measureGroups);
+                    attempt(size, this::measureKeepalived);
                 }
             }
         }
         Scale.write(PART, ABOUT.formatted(AddressPool.SAMPLE_SIZE, SETTLE_TIME.toSeconds(), runs), markdown());
-        return 0;
+        return failures.isEmpty() ? 0 : 1;
+    }
+
+    /** A cluster that fails is a result too, and must not cost the figures of the others. */
+    private void attempt(Size size, Consumer<Size> measurement) {
+        try {
+            measurement.accept(size);
+        } catch (IllegalStateException e) {
+            System.err.println(size + " failed: " + e.getMessage());
+            failures.add("- " + size + ": "
+                    + String.valueOf(e.getMessage()).lines().findFirst().orElse(""));
+        }
     }
 
     private Optional<String> whyNot() {
@@ -107,20 +124,30 @@ public final class ManyAddresses implements Callable<Integer> {
                 : Optional.of("apt-get install chromium-driver");
     }
 
-    private void measureFlip(Size size) throws IOException {
+    private void measureFlip(Size size) {
         try (AddressPool pool = new AddressPool(size.servers(), size.addresses());
                 PoolAgents flip = new PoolAgents(pool, Repository.root(), false)) {
             add("first start: flip", size, pool.timeStart(flip::startAll));
             String owner = pool.ownerOf(pool.addresses().get(0));
             measureIdle("flip", size, () -> flip.footprint(owner));
-            InterfaceTimes before = new InterfaceTimes(pool, flip, owner, (measure, time) -> add(measure, size, time));
-            before.timeChanges();
-            before.timeImport();
-            BenchFixture.letPass(SETTLE_TIME);
             add("crash: flip", size, pool.timeCrash(PoolAgents.TIMINGS.gossipInterval()));
-            BenchFixture.letPass(IDLE_TIME);
+            BenchFixture.letPass(IDLE_TIME.dividedBy(2));
             String successor = pool.ownerOf(pool.addresses().get(0));
             new InterfaceTimes(pool, flip, successor, (measure, time) -> add(measure, size, time)).timeReads();
+        }
+    }
+
+    private void measureChanges(Size size) {
+        try (AddressPool pool = new AddressPool(size.servers(), size.addresses());
+                PoolAgents flip = new PoolAgents(pool, Repository.root(), false)) {
+            InterfaceTimes times =
+                    new InterfaceTimes(pool, flip, pool.servers().get(0), (measure, time) -> add(measure, size, time));
+            times.timeImport();
+            pool.timeStart(flip::startAll);
+            BenchFixture.letPass(SETTLE_TIME);
+            times.timeChanges();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
@@ -187,10 +214,15 @@ public final class ManyAddresses implements Callable<Integer> {
         table.rowMap().forEach((measure, row) -> {
             StringBuilder block = blocks.computeIfAbsent(measure.split(":", 2)[0], it -> new StringBuilder());
             block.append("| ").append(measure).append(" |");
-            row.values()
-                    .forEach(it -> block.append(' ').append(it.medianWithUnit()).append(" |"));
+            for (String size : sizes) {
+                block.append(Optional.ofNullable(row.get(size))
+                        .map(Samples::medianWithUnit)
+                        .map(it -> " " + it + " |")
+                        .orElse(" |"));
+            }
             block.append('\n');
         });
-        return text.append(String.join("", blocks.values())).toString();
+        text.append(String.join("", blocks.values()));
+        return failures.isEmpty() ? text.toString() : text + "\nThese failed:\n\n" + String.join("\n", failures);
     }
 }
