@@ -134,7 +134,6 @@ final class Acquirer {
     void start(Moment now, MembershipSnapshot snapshot, boolean active) {
         missing.clear();
         ready.clear();
-        batches.clear();
         check(now, snapshot, active, desiredState.plan().ours());
         missingSince.keySet().retainAll(missing.keySet());
     }
@@ -145,14 +144,18 @@ final class Acquirer {
      * for their turn.
      */
     void startNext(Moment now, MembershipSnapshot snapshot, boolean active, Collection<DatumName> ended) {
-        check(
-                now,
-                snapshot,
-                active,
-                ended.stream()
-                        .flatMap(name -> desiredState.plan().groupsWith(name.datum()).stream())
-                        .filter(placed -> placed.owners().contains(self) && !batches.isUnderWay(placed.name()))
-                        .toList());
+        // Many data of one group may have ended, and each check goes through the whole group.
+        Map<DataGroupName, PlacedGroup> concerned = new LinkedHashMap<>();
+        ended.stream()
+                .flatMap(name -> desiredState.plan().groupsWith(name.datum()).stream())
+                .filter(placed -> placed.owners().contains(self) && !batches.isUnderWay(placed.name()))
+                .forEach(placed -> concerned.put(placed.name(), placed));
+        check(now, snapshot, active, List.copyOf(concerned.values()));
+    }
+
+    /** Notes that a new plan has come into force. */
+    void planned() {
+        batches.clear();
     }
 
     private void check(Moment now, MembershipSnapshot snapshot, boolean active, List<PlacedGroup> concerned) {

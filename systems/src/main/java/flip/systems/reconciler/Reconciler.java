@@ -177,6 +177,7 @@ public final class Reconciler {
         holdings.planned(plan);
         rollbacks.planned(before, plan);
         releaser.planned(before, plan);
+        acquirer.planned();
         kept.planned(before, plan);
         formerOwners.planned(now, before);
         lingeringStop.planned(plan);

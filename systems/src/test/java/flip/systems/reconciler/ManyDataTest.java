@@ -8,7 +8,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Splitter;
 import flip.membership.protocol.Server;
+import flip.systems.Given;
 import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.Step;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.event.Event;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -96,6 +100,30 @@ class ManyDataTest {
 
         assertThat(stage.progress.epoch()).isEqualTo(1);
         assertThat(stage.comparisons - before).isLessThan(FEW);
+    }
+
+    /** The agent passes the ends of a batch on together, and only then reconciles. */
+    @Test
+    void aGroupIsCheckedOnceWhenManyOfItsDataAreLost() {
+        assertThat(comparisonsAfterLosing(FEW)).isEqualTo(comparisonsAfterLosing(1));
+    }
+
+    private static long comparisonsAfterLosing(int lost) {
+        String[] ids = IntStream.range(0, FEW).mapToObj(Integer::toString).toArray(String[]::new);
+        SystemSpec spec = spec(SystemSpec.Kind.SHARD, List.of("a"), List.of(Given.group("g", ids)));
+        ClusterSpec clusterSpec = clusterSpec(SERVERS, Given.driven(Given.parallel(spec, FEW), "ip_driver"));
+        ReconcilerFixture stage = ReconcilerFixture.of("a");
+        stage.says("b", 1);
+        stage.says("c", 1);
+        stage.installs(view(1, clusterSpec, "a", "b", "c"), clusterSpec);
+        stage.reconcile();
+        List.of(ids).forEach(stage::acquires);
+        long before = stage.comparisons;
+        for (String id : List.of(ids).subList(0, lost)) {
+            stage.reconciler.reported(stage.now(), new Event.Lost("ip", id, Step.DRIVER, "its lease has ended"));
+        }
+        assertThat(stage.reconcile()).hasSize(lost);
+        return stage.comparisons - before;
     }
 
     @Test
