@@ -95,11 +95,12 @@ final class InterfaceTimes {
                 .inside(Stream.concat(launch, Stream.of(arguments)).toList());
         long started = System.nanoTime();
         Command.Result result = Command.attempt("", TIMEOUT, words.toArray(String[]::new));
-        results.accept(measure, Duration.ofNanos(System.nanoTime() - started));
+        Duration took = Duration.ofNanos(System.nanoTime() - started);
         // After the crash the cluster is degraded, which is the exit code 1 of flip status.
         boolean isVerdict = arguments[0].equals("status") && result.output().contains("degraded");
         if (result.exitCode() != 0 && !isVerdict) {
             throw new IllegalStateException(measure + " ended with " + result.exitCode() + "\n" + result.output());
         }
+        results.accept(measure, took);
     }
 }

@@ -47,6 +47,10 @@ public final class ManyAddresses implements Callable<Integer> {
             A start or a failover is over when the last address is on a server, and a client has an answer from each of a sample of %d.
             Memory and processor are those of one idle server, %d s after the start. The commands that read run after the crash,
             and each time includes the start of the command. The web UI counts as painted when Chromium shows the first address.
+
+            Two cores are too few for 5,000 addresses with the default timings: busy agents miss their heartbeats, and lose their leases.
+            Give such a cluster a longer `ping_timeout`, and try a drain before you rely on it.
+
             Each figure is a median, and the number of runs is %d.""";
 
     @Option(names = "--servers", paramLabel = "N", split = ",", description = "From 2 to 10. Default: 2,6.")
