@@ -54,13 +54,15 @@ class FreshHostTest {
     @Test
     void aPairWithAStoreGetsNoWarning() {
         web1.run(INIT + "--witness ssh --profile vm");
+        // Another HOME, because bash would read this machine's /root/.bashrc for each request, which may be slow.
         third.run("""
                 cd /run; mkdir sshd claims
                 ssh-keygen -q -t ed25519 -N '' -f host_key
                 ssh-keygen -q -t ed25519 -N '' -f login_key
                 claim='cd /run/claims && /usr/lib/flip/scripts/lib/witness_claim.sh'
                 echo "restrict,command=\\"$claim\\" $(cat login_key.pub)" >authorized_keys
-                /usr/sbin/sshd -f /dev/null -h /run/host_key -o AuthorizedKeysFile=/run/authorized_keys -o UsePAM=yes
+                /usr/sbin/sshd -f /dev/null -h /run/host_key -o AuthorizedKeysFile=/run/authorized_keys -o UsePAM=yes \\
+                    -o SetEnv=HOME=/run
                 """);
         for (SystemdHost host : List.of(web1, web2)) {
             host.write("/etc/flip/witness_key", third.run("cat /run/login_key"));
