@@ -53,7 +53,7 @@ class RandomControlsTest {
 
     static Stream<Control> controls() {
         return Stream.of(
-                of(Rule.LOOK_AGAIN_AT_ACCEPT, () -> SMALL.always(CRASH, LOSS), 2),
+                of(Rule.LOOK_AGAIN_AT_ACCEPT, () -> SMALL.always(CRASH, LOSS), 5),
                 of(Rule.WAIT_AFTER_RESTART, () -> LONG_GUARD.only(CRASH, MASS_CRASH, PARTITION), 2),
                 of(Rule.GRANT_NEEDS_ECHO, () -> SMALL.only(ISOLATION, ONE_WAY), 4),
                 of(Rule.LEASE_OUTWEIGHS_RIVAL, () -> SMALL.always(FORGERY), 2),
