@@ -195,7 +195,7 @@ class MutantControlsTest {
                                     Reason.REACHED);
                                 """),
                         RandomControlsTest::halfHeard,
-                        20),
+                        264),
                 of(
                         "R12: a change of the voters skips the old quorum",
                         Mutant.of(
@@ -267,7 +267,7 @@ class MutantControlsTest {
                                 "isPreferred && isReadyBeside(first, owner)",
                                 "isPreferred"),
                         () -> SMALL.always(Fault.UNFIT),
-                        3),
+                        5),
                 of(
                         "a persistent state that is written only once",
                         Mutant.of("flip.systems.Node", "            persist(persist, world);", """
@@ -328,7 +328,7 @@ class MutantControlsTest {
                                 "now.plus(limit)",
                                 "now.plus(limit).plus(limit)"),
                         MutantControlsTest::lingering,
-                        13),
+                        17),
                 of("an alive before the others have released", ALIVE_BEFORE_RELEASE, () -> SMALL, 3),
                 of(
                         "an incarnation that begins before the start sweep is over",

@@ -67,7 +67,7 @@ class RandomControlsTest {
                         Rule.WAIT_AFTER_GENERATION,
                         () -> LONG_GUARD.sizes(5).always(LOST_DISK, ISOLATION).only(CRASH, PARTITION),
                         3),
-                of(Rule.UNCHOSEN_DOWN_IS_UNDONE, RandomControlsTest::halfHeard, 40),
+                of(Rule.UNCHOSEN_DOWN_IS_UNDONE, RandomControlsTest::halfHeard, 75),
                 of(
                         Rule.CHANGE_ONLY_ON_CHOSEN,
                         () -> SMALL.sizes(3, 5).chaos(60).always(CRASH, LOSS, ISOLATION, LOST_DISK),
@@ -87,7 +87,7 @@ class RandomControlsTest {
         return Stream.of(of(
                 Rule.CHANGE_ONLY_ON_CHOSEN,
                 () -> SMALL.sizes(3, 5).chaos(60).always(CRASH, LOSS, ISOLATION, LOST_DISK),
-                2));
+                10));
     }
 
     static Swarm halfHeard() {
