@@ -126,8 +126,8 @@ public final class FailoverTracker {
     /** Limits the reports. A thousand systems may move at once, and their reports must not delay the move itself. */
     private final RateLimit sends = new RateLimit(Duration.ofMillis(10), 128);
 
-    /** When each system last came to this server by a failover. */
-    private final Map<String, Moment> acquiredAt = new TreeMap<>();
+    /** When each system last began to come here by a failover. Its first address is held long before its last step. */
+    private final Map<String, Moment> acquiringSince = new TreeMap<>();
 
     private Plan plan;
     private Moment scannedAt = Moment.NEVER;
@@ -537,7 +537,7 @@ public final class FailoverTracker {
                 // If the check was failing even before this server got the data, an earlier failover has counted that
                 // time.
                 lastServed = node.lastServed(spec.name())
-                        .map(it -> Moment.later(it, acquiredAt.getOrDefault(spec.name(), it)));
+                        .map(it -> Moment.later(it, acquiringSince.getOrDefault(spec.name(), it)));
                 lastServed.ifPresent(at -> broadcast(now, new Message.LastServed(spec.name(), now.since(at))));
             } else if (cause == MoveCause.SERVER_DOWN) {
                 markSilence(now);
@@ -811,7 +811,7 @@ public final class FailoverTracker {
             timeline.mark(Stage.ACQUIRED, now, to.get(0), !to.contains(self));
             measure();
             if (to.contains(self)) {
-                acquiredAt.put(spec.name(), now);
+                acquiringSince.put(spec.name(), waitsSince);
                 if (cause != MoveCause.LEASE_LOST && downtime.isPresent()) {
                     broadcast(
                             now,
