@@ -48,7 +48,7 @@ public final class ManyAddresses implements Callable<Integer> {
             Memory and processor are those of one idle server, %d s after the start. The commands that read run after the crash,
             and each time includes the start of the command. The web UI counts as painted when Chromium shows the first address.
 
-            Two cores are too few for 5,000 addresses with the default timings: busy agents miss their heartbeats, and lose their leases.
+            With 5,000 addresses and the default timings, busy agents can miss their heartbeats and lose their leases, at least on two shared cores.
             Give such a cluster a longer `ping_timeout`, and try a drain before you rely on it.
 
             Each figure is a median, and the number of runs is %d.""";
