@@ -2,6 +2,7 @@ package flip.systems.placement;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableListMultimap;
+import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedMap;
 import flip.membership.protocol.Ownership;
@@ -34,6 +35,9 @@ public final class Plan {
 
     /** Groups by the id of a datum. Two systems may have data with the same id. */
     private final ImmutableListMultimap<String, PlacedGroup> byDatum;
+
+    /** The position of each group in {@link #groups}. A waiting group needs it for each server at each check. */
+    private final ImmutableMap<DataGroupName, Integer> indexes;
 
     private final ImmutableList<PlacedGroup> ours;
     private final ImmutableSet<ResourceAgent> resourceAgents;
@@ -71,6 +75,12 @@ public final class Plan {
             }
         }
         groups = all.buildOrThrow();
+        ImmutableMap.Builder<DataGroupName, Integer> positions = ImmutableMap.builderWithExpectedSize(groups.size());
+        int position = 0;
+        for (DataGroupName name : groups.keySet()) {
+            positions.put(name, position++);
+        }
+        indexes = positions.buildOrThrow();
         ImmutableListMultimap.Builder<String, PlacedGroup> index = ImmutableListMultimap.builder();
         groups.values().forEach(placed -> placed.group().data().forEach(datum -> index.put(datum.id(), placed)));
         byDatum = index.build();
@@ -177,7 +187,7 @@ public final class Plan {
 
     /** Index of a group of this plan. It is the same on all servers. */
     public int indexOf(PlacedGroup placed) {
-        return groups.keySet().asList().indexOf(placed.name());
+        return Objects.requireNonNull(indexes.get(placed.name()));
     }
 
     /** Returns whether this plan has another resource agent or config for a held datum. */

@@ -8,6 +8,7 @@ import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.DataGroupName;
 import flip.systems.catalog.Datum;
 import flip.systems.catalog.DatumName;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -24,7 +25,7 @@ public final class PlanHistory {
     static final int MAX_CHANGES = 32;
 
     /** Owners of each configured datum, by the epoch in which they got it. */
-    private final Map<DatumName, TreeMap<Long, ImmutableList<ServerId>>> owners = new TreeMap<>();
+    private final Map<DatumName, TreeMap<Long, ImmutableList<ServerId>>> owners = new LinkedHashMap<>();
 
     /** Data of each group that has one job for all of them. */
     private Map<DataGroupName, List<Datum>> jobGroups = ImmutableMap.of();
@@ -107,12 +108,23 @@ public final class PlanHistory {
      * whether they are already on its host.
      */
     public boolean neverAssigned(ServerId server, PlacedGroup group, long from) {
-        return from >= first
-                && group.configuredData().stream()
-                        .map(datum -> owners.getOrDefault(datum.name(), new TreeMap<>()))
-                        .allMatch(changes -> changes.floorKey(from) != null
-                                && changes.tailMap(changes.floorKey(from), true).values().stream()
-                                        .noneMatch(had -> had.contains(server)));
+        if (from < first) {
+            return false;
+        }
+        // No streams, because this runs for each waiting group and each server at each full reconciliation.
+        for (ConfiguredDatum datum : group.configuredData()) {
+            TreeMap<Long, ImmutableList<ServerId>> changes = owners.get(datum.name());
+            if (changes == null || changes.floorKey(from) == null) {
+                return false;
+            }
+            for (List<ServerId> had :
+                    changes.tailMap(changes.floorKey(from), true).values()) {
+                if (had.contains(server)) {
+                    return false;
+                }
+            }
+        }
+        return true;
     }
 
     /** For each group of the latest plan, the epoch in which it got its owners, or that of the oldest known plan. */

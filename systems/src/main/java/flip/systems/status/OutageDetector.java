@@ -22,7 +22,6 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -38,7 +37,6 @@ final class OutageDetector {
     private final ReconcilerSnapshot snapshot;
     private final Plan plan;
     private final Map<DatumName, DatumStatus> here = new LinkedHashMap<>();
-    private final Map<DataGroupName, Integer> indexes = new LinkedHashMap<>();
     private final Set<DataGroupName> overdueHere;
     private final boolean hasQuorum;
     private final Map<ServerId, MemberStatus> members;
@@ -66,7 +64,6 @@ final class OutageDetector {
         this.servers = servers;
         snapshot.holdings().forEach(it -> here.put(it.datum().name(), ReconcilerSnapshot.status(it, plan)));
         for (PlacedGroup placed : plan.groups().values()) {
-            indexes.put(placed.name(), indexes.size());
             placed.owners().forEach(it -> lastGiven.merge(it, ownedSince(placed), Math::max));
         }
         members.forEach((id, member) -> {
@@ -141,7 +138,7 @@ final class OutageDetector {
             former.add(self);
         }
         releases.forEach((id, progress) -> {
-            if (progress.pending().contains(indexOf(placed))) {
+            if (progress.pending().contains(plan.indexOf(placed))) {
                 former.add(id);
             }
         });
@@ -187,7 +184,7 @@ final class OutageDetector {
     }
 
     private boolean isOverdue(MemberStatus member, PlacedGroup placed) {
-        return member.overdueGroups().contains(plan.view().configVersion().version(), indexOf(placed));
+        return member.overdueGroups().contains(plan.view().configVersion().version(), plan.indexOf(placed));
     }
 
     /** Returns whether an owner acts on a view that gives it the group. */
@@ -196,7 +193,7 @@ final class OutageDetector {
     }
 
     private long ownedSince(PlacedGroup placed) {
-        return plan.view().isFormed() ? snapshot.ownedSince().get(indexOf(placed)) : 0;
+        return plan.view().isFormed() ? snapshot.ownedSince().get(plan.indexOf(placed)) : 0;
     }
 
     private boolean isHere(PlacedGroup placed, HoldingState state) {
@@ -206,10 +203,5 @@ final class OutageDetector {
 
     DatumStatus statusHere(DatumName name) {
         return here.getOrDefault(name, NOT_HELD);
-    }
-
-    /** As {@link Plan#indexOf}, without its search. */
-    private int indexOf(PlacedGroup placed) {
-        return Objects.requireNonNull(indexes.get(placed.name()));
     }
 }
