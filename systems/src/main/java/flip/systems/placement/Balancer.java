@@ -86,6 +86,7 @@ final class Balancer {
         homes.followPriorities(before);
         homes.evenOut(rebalanced);
         homes.keepDisplacedOwners(former, view);
+        DrainTargets.assign(next, homes.all(), former, view);
         homes.assignStandIns();
         return homes;
     }

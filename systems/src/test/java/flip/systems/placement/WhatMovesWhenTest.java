@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Document;
 import flip.systems.catalog.Order;
 import flip.systems.catalog.Order.Kind;
@@ -242,6 +244,75 @@ class WhatMovesWhenTest {
             assertThat(cluster.owners()).isEqualTo(drained);
             assertThat(cluster.document().revision().orders()).isEmpty();
         });
+    }
+
+    private static List<String> allButTwoOrThree(RandomCluster cluster) {
+        List<String> rack = new ArrayList<>(cluster.servers.keySet());
+        int left = rack.size() == 6 ? 3 : 2;
+        for (int each = 0; each < left; each++) {
+            rack.remove(cluster.any(rack));
+        }
+        return rack;
+    }
+
+    private static void drain(RandomCluster cluster, List<String> rack) {
+        cluster.change(draft -> draft.addAll(Lists.transform(rack, it -> order(Kind.DRAIN, it))));
+    }
+
+    @Test
+    void theDataOfADrainedRackGoToThoseWithTheLeast() {
+        forAll(false, cluster -> {
+            Map<String, String> first = cluster.owners();
+            List<String> rack = allButTwoOrThree(cluster);
+
+            drain(cluster, rack);
+
+            cluster.down.addAll(rack); // They are no alternative for a datum.
+            assertDealtToTheLeast(cluster, first);
+        });
+    }
+
+    @Test
+    void aDrainedRackLosesOnlyItsOwnDataAndLeavesNoTrace() {
+        forAll(true, cluster -> {
+            cluster.apply();
+            Map<String, String> first = cluster.owners();
+            ClusterSpec before = cluster.document();
+            List<String> rack = allButTwoOrThree(cluster);
+
+            drain(cluster, rack);
+            assertThat(moved(first, cluster))
+                    .isEqualTo(Maps.filterValues(first, rack::contains).keySet());
+
+            Map<String, String> drained = cluster.owners();
+            cluster.apply();
+            assertThat(cluster.owners()).isEqualTo(drained);
+
+            cluster.change(draft -> draft.removeIf(it -> true));
+            assertThat(cluster.owners()).isEqualTo(first);
+            assertThat(cluster.document().systems()).isEqualTo(before.systems());
+        });
+    }
+
+    /** A drain takes such steps, and its preview does not. */
+    @Test
+    void aRackThatIsDrainedInStepsEndsAsIfDrainedAtOnce() {
+        for (long seed = 0; seed < SEEDS / 10; seed++) {
+            RandomCluster atOnce = new RandomCluster(seed, false);
+            RandomCluster inSteps = new RandomCluster(seed, false);
+            List<String> rack = allButTwoOrThree(atOnce);
+            Order.Metadata note = new Order.Metadata("a test", 1, 0, "");
+
+            drain(atOnce, rack);
+            for (String datum :
+                    Maps.filterValues(inSteps.owners(), rack::contains).keySet()) {
+                String system = datum.substring(0, datum.indexOf('-'));
+                inSteps.change(draft ->
+                        draft.addAll(Lists.transform(rack, it -> new Order(Kind.DRAIN_STEP, it, system, datum, note))));
+            }
+
+            assertThat(inSteps.owners()).as("seed %d", seed).isEqualTo(atOnce.owners());
+        }
     }
 
     @Test
