@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param data ids of the first {@link #MAX_DATA} data
  * @param count number of all the data
  * @param to empty while no server can take the data
+ * @param isDrain whether the cause is a drain of the former owner
  * @param reason the words of the notice that assigned the data; empty if the views do not show the cause
  * @param failedDriver name of the former owner's driver, if its failure is the cause
  * @param startedAt when the former owner stopped serving
@@ -36,6 +37,7 @@ public record FailoverRecord(
         ServerId from,
         ImmutableList<ServerId> to,
         MoveCause cause,
+        boolean isDrain,
         Optional<String> reason,
         Optional<String> failedDriver,
         Moment startedAt,

@@ -375,6 +375,7 @@ public final class FailoverTracker {
                     .filter(it -> cause == move.get().cause());
             OpenFailover failover =
                     new OpenFailover(sample.spec(), groups, assigned.from().get(0), cause, reason, newTimeline(now));
+            failover.isDrain = move.get().isDrain();
             failover.awaitsLastServed =
                     cause == MoveCause.UNHEALTHY && move.get().isOwnerUnfit();
             failover.begin(now, before.view());
@@ -446,6 +447,7 @@ public final class FailoverTracker {
         /** The cause in the record. It differs from {@link #cause} once a server has failed during a planned move. */
         private MoveCause shownCause;
 
+        private boolean isDrain;
         private Optional<String> reason;
         private Optional<String> failedDriver = Optional.empty();
         private FailoverTimeline timeline;
@@ -592,6 +594,7 @@ public final class FailoverTracker {
             listData();
             OpenFailover part = new OpenFailover(spec, some, from, cause, reason, timeline.copy());
             part.shownCause = shownCause;
+            part.isDrain = isDrain;
             part.failedDriver = failedDriver;
             part.to = to;
             part.isObserved = isObserved;
@@ -988,6 +991,7 @@ public final class FailoverTracker {
                     from,
                     ImmutableList.copyOf(to),
                     shownCause,
+                    isDrain && shownCause == MoveCause.ORDER,
                     reason,
                     failedDriver,
                     timeline.start(),

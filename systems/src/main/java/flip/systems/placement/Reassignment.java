@@ -68,6 +68,12 @@ public record Reassignment(View before, View after, PlacedGroup placed, ServerId
         return isBack ? MoveCause.FAILBACK : MoveCause.REBALANCE;
     }
 
+    /** Returns whether the former owner is drained of the group. */
+    public boolean isDrain() {
+        return !placed.group().isDisabled()
+                && placed.group().blockingOrder(from).isPresent();
+    }
+
     /** Returns whether a quorum has declared the former owner down. */
     public boolean isVotedDown() {
         return after.stateOf(from)

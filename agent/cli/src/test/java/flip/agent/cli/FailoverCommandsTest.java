@@ -65,6 +65,7 @@ class FailoverCommandsTest {
                     List.of("a"),
                     List.of("b"),
                     cause,
+                    false,
                     reason,
                     START,
                     END,

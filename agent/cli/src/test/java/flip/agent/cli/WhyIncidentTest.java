@@ -19,6 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What {@code flip why} makes of the journal of an arbiter that has seen several servers fail. */
 class WhyIncidentTest {
@@ -117,6 +119,35 @@ class WhyIncidentTest {
         cluster.order(Order.Kind.DRAIN, "a1");
 
         assertThat(run("why")).startsWith("Cause: a1 is drained.\nAffected: 2 addresses and 1 job.");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 12})
+    void theStepsOfADrainAreOneStory(int aliveSeconds) throws IOException {
+        Duration alive = Duration.ofSeconds(aliveSeconds).plusMillis(30);
+        List.of("b1", "b2").forEach(it -> cluster.server(it).aliveTime = alive);
+
+        drainInSteps(Duration.ofSeconds(aliveSeconds + 1));
+
+        assertThat(run("why"))
+                .startsWith("Cause: a1 and a2 are drained.\nAffected: 4 addresses.")
+                .containsPattern("pool +4 +a1, a2 +b1 \\(2\\), b2 \\(2\\)");
+    }
+
+    @Test
+    void theEndOfADrainIsAnotherStory() throws IOException {
+        drainInSteps(Duration.ofSeconds(1));
+
+        cluster.undo(Order.Kind.DRAIN_STEP);
+
+        assertThat(run("why")).doesNotContain("are drained").containsPattern("pool +4 +b1, b2 +a1 \\(2\\), a2 \\(2\\)");
+    }
+
+    /** Moves the addresses of a1 and a2 away, one after the other. */
+    private void drainInSteps(Duration timeOfStep) {
+        for (String address : List.of("10.0.0.1", "10.0.0.2", "10.0.0.5", "10.0.0.6")) {
+            cluster.drainStep(List.of("a1", "a2"), "pool", address, timeOfStep);
+        }
     }
 
     @Test

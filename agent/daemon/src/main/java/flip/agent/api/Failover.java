@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param data ids of the data; at most {@link #MAX_DATA}
  * @param count number of the data
  * @param to empty while no server can take the data
+ * @param drain whether the cause is a drain of the former owner. Versions before 2.0 do not write this
  * @param reason the cause in words, such as "web1 is down"
  * @param startedAt when the former owner stopped to serve the data
  * @param endedAt when the new owner had all the data; null while they are on no server. If the gap is not known, the
@@ -42,6 +43,7 @@ public record Failover(
         List<String> from,
         List<String> to,
         MoveCause cause,
+        boolean drain,
         String reason,
         String startedAt,
         @Nullable String endedAt,
@@ -80,6 +82,7 @@ public record Failover(
                 from,
                 to,
                 cause,
+                drain,
                 reason,
                 startedAt,
                 last,

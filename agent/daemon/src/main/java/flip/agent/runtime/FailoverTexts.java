@@ -39,6 +39,7 @@ final class FailoverTexts {
                 List.of(record.from().value()),
                 record.to().stream().map(ServerId::value).toList(),
                 record.cause(),
+                record.isDrain(),
                 reason(record),
                 timeOfDay.apply(record.startedAt()),
                 record.endedAt().map(timeOfDay).orElse(null),

@@ -149,6 +149,16 @@ public final class TrackedCluster {
         change(draft -> draft.add(new Order(kind, server, "", "", new Order.Metadata("test", 1, 0, ""))));
     }
 
+    /** Takes one step of a rolling drain, as the command does, and lets that time pass. */
+    public void drainStep(List<String> drained, String system, String group, Duration time) {
+        Order.Metadata note = new Order.Metadata("test", 1, 0, "");
+        change(
+                draft -> draft.addAll(drained.stream()
+                        .map(it -> new Order(Order.Kind.DRAIN_STEP, it, system, group, note))
+                        .toList()),
+                time);
+    }
+
     /** Disables the first group. */
     void disable() {
         SystemSpec spec = document.systems().values().iterator().next();
@@ -156,18 +166,22 @@ public final class TrackedCluster {
                 Order.disable(spec.name(), spec.groups().get(0).name(), new Order.Metadata("test", 1, 0, ""))));
     }
 
-    void undo(Order.Kind kind) {
+    public void undo(Order.Kind kind) {
         change(draft -> draft.removeIf(it -> it.kind() == kind));
     }
 
     /** Lets ten seconds pass after the proposal. */
     private void change(UnaryOperator<DocumentDraft> edit) {
+        change(edit, Duration.ofSeconds(10));
+    }
+
+    private void change(UnaryOperator<DocumentDraft> edit, Duration time) {
         View view = server("c").node.view();
         document = edit.apply(new DocumentDraft(document, view)).build("test", "a change");
         server("c")
                 .step(new Event.Propose(
                         view.configVersion().version(), document.configuration().text()));
-        runFor(10);
+        runFor(time);
     }
 
     public void runFor(int seconds) {

@@ -143,6 +143,7 @@ class EventJournalTest {
                 List.of("a"),
                 List.of("b"),
                 MoveCause.ORDER,
+                true,
                 "a is drained",
                 "2026-01-01T00:00:00Z",
                 null,

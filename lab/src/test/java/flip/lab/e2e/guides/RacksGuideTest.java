@@ -15,6 +15,7 @@ import flip.lab.e2e.fixture.ClusterKeys;
 import flip.lab.e2e.fixture.NeedsNamespaces;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -71,6 +72,13 @@ class RacksGuideTest {
                     .filteredOn(it -> it.address().equals(address) && it.present())
                     .hasSizeLessThanOrEqualTo(1);
         }
+        assertThat(RACK_B)
+                .map(it -> Collections.frequency(owners().values(), it))
+                .as("24 tenants by weight, the job on b1, and the DNS addresses on b3 and one other server")
+                .satisfies(counts -> assertThat(counts.get(0)).isBetween(13, 14))
+                .satisfies(counts -> assertThat(counts.subList(1, 3)).allMatch(it -> it == 6 || it == 7));
+        assertThat(fixture.ask(ARBITER, "why"))
+                .startsWith("Cause: a1, a2 and a3 are drained.\nAffected: 14 addresses.");
         follow("flip undrain a1,a2,a3");
         fixture.awaitTable(atHome);
 

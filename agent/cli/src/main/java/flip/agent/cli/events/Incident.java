@@ -4,7 +4,6 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Range;
 import flip.agent.api.Failover;
 import flip.systems.failover.Stage;
-import flip.systems.placement.MoveCause;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -29,6 +28,9 @@ record Incident(List<Failover> failovers) {
      */
     private static final Duration MAX_REACH = Duration.ofSeconds(10);
 
+    /** Longest pause between two steps of a drain, in which it waits for a report and for the next agreement. */
+    private static final Duration MAX_STEP_PAUSE = Duration.ofSeconds(10);
+
     /** A failover of unknown length may have been the longest, and one that has not ended is still growing. */
     private static final Comparator<Failover> BY_DOWNTIME = Comparator.comparing((Failover it) -> it.endedAt() == null)
             .thenComparing(it -> Objects.requireNonNullElse(it.gapMs(), Long.MAX_VALUE));
@@ -42,12 +44,13 @@ record Incident(List<Failover> failovers) {
 
     /**
      * Collects the failovers of a journal whose times overlap with those of the given one, directly or through others.
-     * All unplanned moves can belong together, whereas planned ones must have the same cause.
+     * All unplanned moves can belong together, whereas planned ones must have the same cause. The moves of a drain need
+     * only follow each other closely.
      */
     static Incident around(Failover failover, List<Failover> journal) {
         List<Failover> members = new ArrayList<>(List.of(failover));
         List<Failover> others = new ArrayList<>(journal);
-        others.removeIf(it -> it.id() == failover.id() || !areAlike(it.cause(), failover.cause()));
+        others.removeIf(it -> it.id() == failover.id() || !areAlike(it, failover));
         for (int next = 0; next < members.size(); next++) {
             Range<Instant> period = period(members.get(next));
             List<Failover> overlapping =
@@ -63,8 +66,9 @@ record Incident(List<Failover> failovers) {
         return Collections.max(failovers, BY_DOWNTIME);
     }
 
-    private static boolean areAlike(MoveCause one, MoveCause other) {
-        return one == other || (one.isUnplanned() && other.isUnplanned());
+    private static boolean areAlike(Failover one, Failover other) {
+        return (one.cause() == other.cause() && one.drain() == other.drain())
+                || (one.cause().isUnplanned() && other.cause().isUnplanned());
     }
 
     private static Range<Instant> period(Failover failover) {
@@ -75,6 +79,10 @@ record Incident(List<Failover> failovers) {
                 .map(it -> Instant.parse(it.time()))
                 .findFirst()
                 .orElse(failover.endedAt() == null ? start : end);
+        if (failover.drain() && failover.endedAt() != null) {
+            // The next step waits for this one, however long that takes.
+            return Range.encloseAll(List.of(decided, end.plus(MAX_STEP_PAUSE)));
+        }
         // In a planned move, the downtime may begin only after the decision, when the successor is ready.
         Range<Instant> whole =
                 Range.encloseAll(List.of(start.minus(TOLERANCE), decided.minus(TOLERANCE), decided, end));

@@ -68,7 +68,7 @@ final class IncidentText {
         return lines;
     }
 
-    /** Names the servers that went down together, and then each other reason once. */
+    /** Names the servers that went down or were drained together, and then each other reason once. */
     String cause() {
         List<String> reasons = new ArrayList<>();
         if (incident.failovers().stream().anyMatch(it -> isDown(it) && it.quorumLost())) {
@@ -78,8 +78,12 @@ final class IncidentText {
         if (!down.isEmpty()) {
             reasons.add(Names.list(down, MAX_SERVERS) + " went down");
         }
+        List<String> drained = formerOwners(Failover::drain);
+        if (!drained.isEmpty()) {
+            reasons.add(Names.list(drained, MAX_SERVERS) + (drained.size() == 1 ? " is" : " are") + " drained");
+        }
         incident.failovers().stream()
-                .filter(it -> !isDown(it))
+                .filter(it -> !isDown(it) && !it.drain())
                 .map(Failover::reason)
                 .distinct()
                 .sorted()
