@@ -626,12 +626,12 @@ public final class Node {
      * this view.
      */
     public ImmutableSet<DatumName> held(Set<DatumName> names) {
-        return reconciler.settlement().held(names, membership.members(lastStep));
+        return reconciler.arrivals().held(names, membership.members(lastStep));
     }
 
     /** Returns whether the plan has these moves, and each server that gets a datum by them reports that it has it. */
     public boolean hasArrived(List<Move> moves) {
-        return reconciler.settlement().hasArrived(moves, membership.members(lastStep));
+        return reconciler.arrivals().hasArrived(lastStep, moves, membership.members(lastStep));
     }
 
     /**

@@ -4,17 +4,25 @@ import static flip.systems.Given.documented;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableList;
+import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ClusterSpecReader;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.Order;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
 import flip.systems.command.Handover;
 import flip.systems.event.RunOutcome;
+import flip.systems.placement.DocumentDraft;
 import flip.systems.placement.Move;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -69,6 +77,69 @@ class HeldDataTest {
         assertThat(b.hasArrived(List.of(toC))).isFalse();
         Handover handover = new Handover(b.plan().clusterSpec(), b.view(), List.of(toA, toC));
         assertThat(handover.diverted(handover.document(), b.view())).contains(toC);
+    }
+
+    /** {@code flip enable} of a healthy datum would otherwise time out for as long as another one is broken. */
+    @Test
+    void aCopyHasArrivedAlthoughItsServerLacksAnotherDatum() {
+        SystemSpec copies =
+                Given.spec(SystemSpec.Kind.REPLICATE, List.of("a", "b"), List.of(Given.group("bad"), Given.group("x")));
+        NodeCluster three = new NodeCluster(
+                Given.clusterSpec(List.of(Given.server("a"), Given.server("b"), Given.server("c")), copies), NONE);
+        RunOutcome failed = new RunOutcome.Failed(Duration.ZERO, "exit code 1");
+        three.testNode("a").runOutcomes.put("alive bad", failed);
+        three.testNode("b").runOutcomes.put("alive bad", failed);
+        Move bad = new Move(new DatumName(copies.name(), "bad"), ids(), ids("a"));
+        Move good = new Move(new DatumName(copies.name(), "x"), ids(), ids("a", "b"));
+        three.allStart();
+        three.passes(Duration.ofSeconds(60));
+        Node c = three.testNode("c").node();
+
+        Duration wait = three.until(() -> {
+            assertThat(c.hasArrived(List.of(bad))).isFalse();
+            return c.hasArrived(List.of(good));
+        });
+
+        assertThat(wait).isLessThan(Duration.ofSeconds(5));
+        List<Move> undrained = Stream.of(bad, good)
+                .map(it -> new Move(it.datum(), ids("b"), ids("a", "b")))
+                .toList();
+        assertThat(new Handover(c.plan().clusterSpec(), c.view(), undrained)
+                        .withoutBrokenCopies()
+                        .moves())
+                .extracting(Move::datum)
+                .containsExactly(good.datum());
+    }
+
+    /** A server lists a datum that it lacks only after some time, so its silence about a new one proves nothing. */
+    @Test
+    void aFailingCopyHasNotArrivedMerelyBecauseItIsNotOverdueYet() {
+        SystemSpec copies =
+                Given.spec(SystemSpec.Kind.REPLICATE, List.of("a"), List.of(Given.group("new"), Given.group("old")));
+        ClusterSpec file = Given.clusterSpec(List.of(Given.server("a"), Given.server("b"), Given.server("c")), copies);
+        Map<String, ClusterSpec> documents = new TreeMap<>();
+        NodeCluster three = new NodeCluster(file, text -> Objects.requireNonNull(documents.get(text)));
+        RunOutcome failed = new RunOutcome.Failed(Duration.ZERO, "exit code 1");
+        three.testNode("a").runOutcomes.putAll(Map.of("alive new", failed, "alive old", failed));
+        List<Move> enabled = List.of(new Move(new DatumName(copies.name(), "new"), ids(), ids("a")));
+        three.allStart();
+        three.passes(Duration.ofSeconds(20));
+        Node c = three.testNode("c").node();
+        Order disable = Order.disable(copies.name(), "new", new Order.Metadata("test", 1, 0, ""));
+
+        for (UnaryOperator<DocumentDraft> change :
+                List.<UnaryOperator<DocumentDraft>>of(it -> it.add(disable), it -> it.removeIf(disable::equals))) {
+            ClusterSpec next = change.apply(new DocumentDraft(c.plan().clusterSpec(), c.view()))
+                    .build("test", "a change");
+            documents.put(next.configuration().text(), next);
+            three.testNode("c").proposes(next.configuration().text());
+            Moment end = three.now().plus(Duration.ofSeconds(10));
+            three.until(() -> {
+                assertThat(c.hasArrived(enabled)).isFalse();
+                return three.now().isAfter(end);
+            });
+            assertThat(c.plan().clusterSpec()).isEqualTo(next);
+        }
     }
 
     private static ImmutableList<ServerId> ids(String... names) {

@@ -5,6 +5,7 @@ import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.catalog.Backoff;
 import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.DataGroupName;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
@@ -83,6 +84,29 @@ public record Handover(ClusterSpec document, View before, List<Move> moves) {
         ServerId to = move.to().get(0);
         return !view.exclusions().isEmpty()
                 && view.isExcluded(to, system, move.group(document).group());
+    }
+
+    /**
+     * Leaves out the further copies of a replicated datum that go only to servers which had given up on it before. An
+     * undrain hands those back with the rest, and they may never arrive.
+     */
+    public Handover withoutBrokenCopies() {
+        return new Handover(
+                document, before, moves.stream().filter(it -> !isBrokenCopy(it)).toList());
+    }
+
+    private boolean isBrokenCopy(Move move) {
+        if (move.isHandover() || move.from().isEmpty() || move.gainers().isEmpty()) {
+            return false;
+        }
+        DataGroupName group = move.group(document);
+        return move.gainers().stream().allMatch(it -> before.isExcluded(it, group.system(), group.group()));
+    }
+
+    /** Returns whether any server has given up on the datum of a move, which that document must have. */
+    public static boolean hasFailedSomewhere(Move move, ClusterSpec inForce, View view) {
+        DataGroupName group = move.group(inForce);
+        return view.serverStates().keySet().stream().anyMatch(it -> view.isExcluded(it, group.system(), group.group()));
     }
 
     /** Finds a move whose datum belongs elsewhere by now. */

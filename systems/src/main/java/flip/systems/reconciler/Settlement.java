@@ -1,21 +1,14 @@
 package flip.systems.reconciler;
 
-import com.google.common.collect.ImmutableSet;
-import com.google.common.collect.ImmutableSortedMap;
-import com.google.common.collect.Maps;
 import flip.membership.MemberStatus;
-import flip.membership.protocol.Header;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ReleaseProgress;
-import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.DatumName;
-import flip.systems.placement.Move;
 import flip.systems.placement.PlacedGroup;
 import flip.systems.placement.Plan;
 import java.time.Duration;
 import java.util.BitSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -161,47 +154,5 @@ public final class Settlement {
         return !holding.isOwned()
                 || holding.isStuck()
                 || (desiredState.isAssignedHere(holding.name()) && !desiredState.isRegrouped(holding));
-    }
-
-    /**
-     * Returns those of the data that are known to be held: by this server, or by owners that report no missing data
-     * under this plan.
-     */
-    public ImmutableSet<DatumName> held(Set<DatumName> names, ImmutableSortedMap<ServerId, MemberStatus> members) {
-        if (desiredState.isPlanMissing()) {
-            return ImmutableSet.of();
-        }
-        Set<ServerId> complete = complete(members);
-        return names.stream()
-                .filter(name -> isHeld(name, desiredState.plan().owners(name), complete))
-                .collect(ImmutableSet.toImmutableSet());
-    }
-
-    /** Returns whether the plan has the moves that give a datum an owner, and the new owners have those data. */
-    public boolean hasArrived(List<Move> moves, ImmutableSortedMap<ServerId, MemberStatus> members) {
-        Set<ServerId> complete = complete(members);
-        return moves.stream()
-                .filter(it -> !it.to().isEmpty())
-                .allMatch(it -> !desiredState.isPlanMissing()
-                        && it.isReflectedIn(desiredState.plan().owners(it.datum()))
-                        && (it.gainers().isEmpty() || isHeld(it.datum(), it.gainers(), complete)));
-    }
-
-    private Set<ServerId> complete(ImmutableSortedMap<ServerId, MemberStatus> members) {
-        return Maps.filterValues(members, member -> isComplete(member)).keySet();
-    }
-
-    private boolean isComplete(MemberStatus member) {
-        return Math.max(member.settled(), member.releaseProgress().epoch())
-                        == desiredState.view().epoch()
-                && !member.flags().contains(Header.Flag.DATA_MISSING);
-    }
-
-    private boolean isHeld(DatumName name, List<ServerId> owners, Set<ServerId> complete) {
-        return !owners.isEmpty()
-                && owners.stream()
-                        .allMatch(owner -> owner.equals(desiredState.self())
-                                ? holdings.state(name) == HoldingState.ALIVE
-                                : complete.contains(owner));
     }
 }

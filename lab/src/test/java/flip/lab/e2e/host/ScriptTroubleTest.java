@@ -6,16 +6,20 @@ import static flip.lab.e2e.fixture.ClusterExtension.FLIP_HAS_BOTH;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.gson.JsonObject;
 import flip.lab.e2e.AgentStatus;
 import flip.lab.e2e.ClusterFile;
+import flip.lab.e2e.Command;
 import flip.lab.e2e.Timings;
 import flip.lab.e2e.fixture.ClusterExtension;
 import flip.lab.e2e.fixture.LogPatterns;
 import flip.lab.e2e.fixture.NeedsNamespaces;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -62,6 +66,48 @@ class ScriptTroubleTest {
         }
     }
 
+    @Test
+    @Tag("extras")
+    void aBrokenJobHoldsUpNoCommandAndGetsAFreshStartAfterADisable() throws IOException {
+        ClusterFile file = fixture.documented(Timings.TOLERANT);
+        Path repaired = Path.of(fixture.script("repaired", "", "rw-r--r--"));
+        String alive = "#!/bin/sh\n[ \"$1\" = good ] || [ -s " + repaired + " ]\n";
+        JsonObject copies =
+                file.system("copies", fixture.script("copy", alive, "rwxr-xr-x"), "/bin/true", "good", "bad");
+        copies.addProperty("type", "replicate");
+        copies.addProperty("retries", 1);
+        List<String> servers = List.of("flip", "flip1");
+        servers.forEach(it -> file.server(it).getAsJsonArray("systems").add("copies"));
+        fixture.agents().startAll();
+        fixture.awaitTable(ALL_UP);
+        await().atMost(ClusterExtension.TIMEOUT).until(() -> exclusions() == servers.size());
+
+        fixture.ask("flip2", "disable", "good");
+        assertThat(fixture.ask("flip2", "enable", "good")).contains("good went to flip");
+        for (String server : servers) {
+            assertThat(state(server, "copies", "good")).isEqualTo("alive");
+        }
+        fixture.ask("flip2", "drain", "flip1");
+        fixture.ask("flip2", "undrain", "flip1");
+
+        fixture.ask("flip2", "disable", "bad");
+        await().atMost(ClusterExtension.TIMEOUT).until(() -> exclusions() == 0);
+        Files.writeString(repaired, "yes");
+        fixture.ask("flip2", "enable", "bad");
+        for (String server : servers) {
+            assertThat(state(server, "copies", "bad")).isEqualTo("alive");
+        }
+    }
+
+    private long exclusions() {
+        String status = Command.attempt("", ClusterExtension.TIMEOUT, fixture.command("flip2", "status"))
+                .output();
+        return Pattern.compile("because it failed there")
+                .matcher(status)
+                .results()
+                .count();
+    }
+
     /** Adds a system whose only datum has its name with a 1. */
     private void addSystem(ClusterFile file, String name, String alive) {
         String up = fixture.script(name, "#!/bin/sh\n" + alive, "rwxr-xr-x");
@@ -72,9 +118,11 @@ class ScriptTroubleTest {
     }
 
     private boolean isAlive(String server, String system) throws IOException {
-        return AgentStatus.ask(fixture.agents().socket(server))
-                .here(system, system + "1")
-                .equals("alive");
+        return state(server, system, system + "1").equals("alive");
+    }
+
+    private String state(String server, String system, String datum) throws IOException {
+        return AgentStatus.ask(fixture.agents().socket(server)).here(system, datum);
     }
 
     private void assertTroubleIsLogged(String system, String words) {

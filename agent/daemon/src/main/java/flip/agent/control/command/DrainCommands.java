@@ -15,14 +15,17 @@ import flip.agent.control.change.HostBoot;
 import flip.agent.control.change.PlannedChange;
 import flip.agent.runtime.ClusterAccess;
 import flip.agent.runtime.ClusterAccess.Agreed;
+import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DataGroupName;
 import flip.systems.catalog.Order;
 import flip.systems.catalog.Order.Kind;
 import flip.systems.catalog.RefusedChangeException;
+import flip.systems.catalog.SystemSpec;
 import flip.systems.command.Handover;
 import flip.systems.command.RebootDrain;
 import flip.systems.command.RollingDrain;
+import flip.systems.placement.Move;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -69,6 +72,9 @@ final class DrainCommands implements CommandHandler {
     /** Those of the servers for which a step was placed. */
     private final Set<String> stepped = new HashSet<>();
 
+    /** The moves of the step that has not arrived yet. */
+    private List<Move> movesOfStep = List.of();
+
     /** The time limit that has reset connections for which this drain was waiting. */
     private Optional<Duration> limitReached = Optional.empty();
 
@@ -101,11 +107,13 @@ final class DrainCommands implements CommandHandler {
             if (e instanceof CommandException it && it.code().equals(CommandException.UNKNOWN)) {
                 throw e;
             }
-            return steps.abort(
+            String hint = disableHint(movesOfStep);
+            CommandResponse answer = steps.abort(
                     "the drain of " + server,
                     e,
                     draft -> RollingDrain.withoutSteps(draft, servers),
                     flip("undrain", server));
+            return answer.with(answer.outcome(), answer.message() + hint);
         }
     }
 
@@ -124,7 +132,9 @@ final class DrainCommands implements CommandHandler {
         List<String> banned = RollingDrain.serversOfStep(agreed.clusterSpec(), servers, groups.get(0));
         Handover step = steps.placeOrders(Kind.DRAIN_STEP, banned, groups.get(0), lifetime, command.reason());
         stepped.addAll(banned);
+        movesOfStep = step.moves();
         steps.await(step, "draining " + command.server() + ", " + groups.size() + " to go");
+        movesOfStep = List.of();
         return true;
     }
 
@@ -197,16 +207,19 @@ final class DrainCommands implements CommandHandler {
             return awaitResignations(waits).map(Rollout::seeStatus);
         }
         ClusterSpec next = rollout.handover().document();
+        View before = rollout.before().view();
         // An earlier change may have begun the moves that a whole drain promises.
         Duration extra = command.isWhole() ? Handover.longestRun(next) : Duration.ZERO;
         Optional<String> missing = rollout.awaitOwners(true, extra)
                 .or(() -> awaitResignations(waits))
                 .or(rollout::awaitLeaders)
-                .or(() -> command.isWhole() ? monitor.awaitAll(extra, waits) : Optional.empty());
+                .or(() -> command.isWhole() ? monitor.awaitAll(before, extra, waits) : Optional.empty());
         if (missing.isEmpty() && command.forReboot()) {
-            return next.longestLinger().isZero() ? whyStillNeeded() : awaitReboot(next, waits);
+            return next.longestLinger().isZero() ? whyStillNeeded() : awaitReboot(next, before, waits);
         }
-        return missing.or(() -> awaitConnections(next, waits)).map(Rollout::seeStatus);
+        return missing.map(it ->
+                        Rollout.seeStatus(it) + disableHint(rollout.handover().moves()))
+                .or(() -> awaitConnections(next, waits).map(Rollout::seeStatus));
     }
 
     /** Only the drain of a whole server ends its leaders. */
@@ -229,7 +242,7 @@ final class DrainCommands implements CommandHandler {
      * If the successor fails meanwhile, the addresses come back here, and leave again when it has returned. The wait
      * ends with the server's turn at the latest.
      */
-    private Optional<String> awaitReboot(ClusterSpec document, Consumer<String> waits) {
+    private Optional<String> awaitReboot(ClusterSpec document, View before, Consumer<String> waits) {
         while (true) {
             Optional<String> obstacle = awaitConnections(document, waits);
             if (hasLostTurn(execution.proposals().awaitAgreed())) {
@@ -237,7 +250,7 @@ final class DrainCommands implements CommandHandler {
                         "somebody has cancelled it, or its " + RebootDrain.TIMEOUT.toMinutes() + " minutes are over");
             }
             Optional<String> unfinished = obstacle.or(this::whyStillNeeded)
-                    .or(() -> monitor.awaitAll(Handover.longestRun(document), wait -> {}));
+                    .or(() -> monitor.awaitAll(before, Handover.longestRun(document), wait -> {}));
             // This comes last, because a voter may have failed during any of the waits.
             obstacle = whyStillNeeded().or(() -> unfinished);
             if (obstacle.isEmpty() && monitor.lingeringOn(command.server()).isEmpty()) {
@@ -268,6 +281,25 @@ final class DrainCommands implements CommandHandler {
     }
 
     // The sentences of the answer.
+
+    /** Suggests a way past the first of these data on which a server has given up; empty if there is none. */
+    private String disableHint(List<Move> moves) {
+        return cluster.lastAgreed().stream()
+                .flatMap(now -> moves.stream().filter(it -> isWorthDisabling(it, now)))
+                .findFirst()
+                .map(Move::datum)
+                .map(it -> ". If %s is broken anyway, set it aside with `%s`, and drain again"
+                        .formatted(it, flip("disable", it.system(), it.datum())))
+                .orElse("");
+    }
+
+    private static boolean isWorthDisabling(Move move, Agreed now) {
+        SystemSpec spec = now.clusterSpec().systems().get(move.datum().system());
+        return spec != null
+                && !spec.isFollower()
+                && spec.groupOf(move.datum().datum()).isPresent()
+                && Handover.hasFailedSomewhere(move, now.clusterSpec(), now.view());
+    }
 
     @Override
     public List<String> warnings(Outcome outcome) {

@@ -12,6 +12,7 @@ import flip.agent.config.edit.ConfigDifferences;
 import flip.agent.runtime.ClusterAccess;
 import flip.agent.runtime.ClusterAccess.Agreed;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
@@ -88,7 +89,9 @@ final class HandoverMonitor {
      * @param progress gets a sentence on what is awaited
      * @return why the data have not arrived; empty if they have
      */
-    Optional<String> awaitData(Handover handover, boolean isPlanned, Consumer<String> progress) {
+    Optional<String> awaitData(Handover ordered, boolean isPlanned, Consumer<String> progress) {
+        // A failback asks the servers to try again, so it waits for what had failed, too.
+        Handover handover = isPlanned ? ordered.withoutBrokenCopies() : ordered;
         Duration timeout = timeout(handover);
         String what = MoveText.of(handover.moves(), "to move", "to go").orElse("the servers");
         progress.accept("waiting up to %d s for %s".formatted(timeout.toSeconds(), what));
@@ -184,11 +187,18 @@ final class HandoverMonitor {
         return done ? Optional.empty() : Optional.of(behind + " may still be using the previous configuration");
     }
 
-    /** Waits until all data are held as the plan says. Returns why they are not; empty if they are. */
-    Optional<String> awaitAll(Duration acquireTimeout, Consumer<String> progress) {
+    /**
+     * Waits until all data are held as the plan says. Returns why they are not; empty if they are.
+     *
+     * @param before view in which the command began. Data that had failed by then may never arrive, and do not count
+     */
+    Optional<String> awaitAll(View before, Duration acquireTimeout, Consumer<String> progress) {
         Duration timeout = baseTimeout.plus(acquireTimeout);
         progress.accept("waiting up to %d s for earlier moves".formatted(timeout.toSeconds()));
-        return awaitAgreed(it -> cluster.hasArrived(Move.ofAll(it.clusterSpec(), it.view())), timeout)
+        Predicate<Agreed> haveArrived = now -> cluster.hasArrived(Move.ofAll(now.clusterSpec(), now.view()).stream()
+                .filter(it -> !Handover.hasFailedSomewhere(it, now.clusterSpec(), before))
+                .toList());
+        return awaitAgreed(haveArrived, timeout)
                 ? Optional.empty()
                 : Optional.of("some addresses or jobs have not reached their new servers yet");
     }

@@ -40,7 +40,7 @@ final class PauseCommands {
             Duration extra = Handover.longestRun(rollout.handover().document());
             return rollout.awaitOwners(true, extra)
                     .or(rollout::awaitLeaders)
-                    .or(() -> monitor.awaitAll(extra, rollout.progress()))
+                    .or(() -> monitor.awaitAll(rollout.before().view(), extra, rollout.progress()))
                     .map(Rollout::seeStatus);
         }
     }
