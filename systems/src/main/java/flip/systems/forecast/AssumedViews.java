@@ -1,5 +1,6 @@
 package flip.systems.forecast;
 
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Maps;
@@ -54,6 +55,17 @@ public final class AssumedViews {
                 ViewExtensions.NONE);
     }
 
+    /** Returns the view that follows when these servers, which the document has added, come up for the first time. */
+    public static View withJoined(ClusterSpec document, View view, Set<ServerId> added) {
+        Map<ServerId, ServerState> states = new TreeMap<>(view.serverStates());
+        for (ServerId id : added) {
+            // A new voter begins a new generation, so the rule for first starts in a new cluster does not apply to it.
+            boolean votes = document.configuration().roster().voters().contains(id);
+            states.putIfAbsent(id, new ServerState(votes ? FIRST : Incarnation.NONE, ServerState.State.OUT, false));
+        }
+        return withStates(document, with(view, states, ImmutableSet.of()), ImmutableSet.of(), added);
+    }
+
     /** Makes a view in which every server is up, and none is a leader or a primary, which a file cannot tell. */
     static View withoutRoles(ClusterSpec file) {
         ServerConditions standby = new ServerConditions(
@@ -81,7 +93,12 @@ public final class AssumedViews {
         if (states.equals(view.serverStates())) {
             return view;
         }
-        View changed = new View(
+        View changed = with(view, states, down);
+        return changed.with(PlacementRules.place(document, view, document, changed));
+    }
+
+    private static View with(View view, Map<ServerId, ServerState> states, Set<ServerId> down) {
+        return new View(
                 view.clusterId(),
                 view.generation(),
                 view.epoch(),
@@ -95,6 +112,5 @@ public final class AssumedViews {
                 view.witness(),
                 view.owners(),
                 view.extensions());
-        return changed.with(PlacementRules.place(document, view, document, changed));
     }
 }

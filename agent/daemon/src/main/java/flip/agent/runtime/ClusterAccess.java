@@ -3,6 +3,7 @@ package flip.agent.runtime;
 import flip.agent.net.KeyRing;
 import flip.agent.net.NetworkPaths;
 import flip.membership.Notice;
+import flip.membership.protocol.AgentVersion;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
@@ -13,6 +14,7 @@ import flip.systems.placement.Move;
 import flip.systems.reconciler.FormerOwner;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -97,8 +99,8 @@ public interface ClusterAccess {
     /** Servers that hold data with other settings than those in force. */
     Set<ServerId> outdated();
 
-    /** Servers that were last heard with an agent of a lower protocol level. */
-    Set<ServerId> belowLevel(long level);
+    /** Versions with which the other servers were last heard, since this agent started. */
+    Map<ServerId, AgentVersion> versions();
 
     /** Voters that could take part in an agreement now. */
     Set<ServerId> workingVoters();

@@ -1,11 +1,12 @@
 package flip.agent.runtime;
 
-import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import flip.agent.api.AgentUnavailableException;
 import flip.agent.health.HealthChecks;
 import flip.agent.net.KeyRing;
 import flip.agent.net.NetworkPaths;
+import flip.membership.MemberStatus;
 import flip.membership.Notice;
 import flip.membership.protocol.AgentVersion;
 import flip.membership.protocol.Message;
@@ -19,6 +20,7 @@ import flip.systems.placement.Move;
 import flip.systems.reconciler.FormerOwner;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -174,12 +176,9 @@ public final class NodeGateway implements ClusterAccess {
     }
 
     @Override
-    public Set<ServerId> belowLevel(long level) {
-        return query(running -> ImmutableSet.copyOf(Maps.filterValues(
-                        running.loop().node().members(),
-                        it -> !it.version().equals(AgentVersion.UNKNOWN)
-                                && it.version().level() < level)
-                .keySet()));
+    public Map<ServerId, AgentVersion> versions() {
+        return query(running ->
+                ImmutableMap.copyOf(Maps.transformValues(running.loop().node().members(), MemberStatus::version)));
     }
 
     @Override

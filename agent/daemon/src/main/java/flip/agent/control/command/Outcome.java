@@ -1,18 +1,23 @@
 package flip.agent.control.command;
 
 import com.google.common.base.Joiner;
+import com.google.common.collect.Sets;
 import flip.agent.api.ElectionReport;
+import flip.agent.config.edit.ConfigDifferences;
 import flip.agent.config.host.HostAddress;
 import flip.agent.config.host.HostSubnets;
 import flip.agent.control.change.PlannedChange;
 import flip.agent.runtime.ClusterAccess.Agreed;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.command.Handover;
+import flip.systems.forecast.AssumedViews;
 import flip.systems.placement.Move;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -26,8 +31,22 @@ record Outcome(Agreed before, PlannedChange change, Handover handover, List<Move
         return handover.document();
     }
 
+    /** A preview includes the share of a new server, although that moves only when the server has joined. */
     List<Move> moves() {
+        if (!joining().isEmpty()) {
+            View joined = AssumedViews.withJoined(next(), change.draft().viewUnder(next()), joining());
+            return Move.between(before.clusterSpec(), before.view(), next(), joined);
+        }
         return Stream.concat(earlier.stream(), handover.moves().stream()).toList();
+    }
+
+    /** The servers that a dry run would add. */
+    private Set<ServerId> joining() {
+        return isDryRun
+                ? Sets.difference(
+                        next().configuration().roster().ids(),
+                        before.clusterSpec().configuration().roster().ids())
+                : Set.of();
     }
 
     boolean takesEffect() {
@@ -39,7 +58,15 @@ record Outcome(Agreed before, PlannedChange change, Handover handover, List<Move
         if (next().revision().isPaused()) {
             return MoveText.of(moves(), "will move", "will go").map(it -> it + " after `flip resume`");
         }
-        return isDryRun ? MoveText.of(moves(), "would move", "would go") : MoveText.of(moves(), "moved", "went");
+        if (!isDryRun) {
+            return MoveText.of(moves(), "moved", "went");
+        }
+        List<String> joining = joining().stream().map(ServerId::value).toList();
+        String when = joining.isEmpty()
+                ? ""
+                : ", once " + ConfigDifferences.sentence(joining) + (joining.size() == 1 ? " has" : " have")
+                        + " joined";
+        return MoveText.of(moves(), "would move", "would go").map(it -> it + when);
     }
 
     String message(Optional<String> clause) {

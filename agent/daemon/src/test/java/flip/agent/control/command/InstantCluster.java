@@ -23,6 +23,8 @@ import flip.agent.runtime.ClusterAccess;
 import flip.agent.script.ProgramAllowlist;
 import flip.agent.script.ScriptResolver;
 import flip.membership.Notice.ProposalEnded;
+import flip.membership.protocol.AgentVersion;
+import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
@@ -43,6 +45,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -85,7 +88,13 @@ final class InstantCluster implements ClusterAccess {
     volatile Set<String> failing = Set.of();
 
     volatile Set<ServerId> outdated = Set.of();
-    volatile Set<ServerId> ofOlderVersion = Set.of();
+
+    /** Versions of the other servers, as they were last heard. */
+    final Map<ServerId, AgentVersion> versions = new ConcurrentHashMap<>(Map.of(
+            new ServerId("b"), new AgentVersion(AgentVersion.LEVEL, "new"),
+            new ServerId("c"), new AgentVersion(AgentVersion.LEVEL, "new")));
+
+    volatile ImmutableSortedSet<Exclusion> exclusions = ImmutableSortedSet.of();
     volatile Map<ServerId, ServerConditions> conditions = Map.of();
 
     /** Answers whether moves are complete. */
@@ -154,7 +163,7 @@ final class InstantCluster implements ClusterAccess {
 
     Agreed now() {
         ClusterSpec inForce = document;
-        View view = AssumedViews.allUp(inForce).with(ImmutableSortedSet.of(), conditions);
+        View view = AssumedViews.allUp(inForce).with(exclusions, conditions);
         return new Agreed(view.with(PlacementRules.place(inForce, view, inForce, view)), inForce, true);
     }
 
@@ -214,8 +223,8 @@ final class InstantCluster implements ClusterAccess {
     }
 
     @Override
-    public Set<ServerId> belowLevel(long level) {
-        return ofOlderVersion;
+    public Map<ServerId, AgentVersion> versions() {
+        return versions;
     }
 
     @Override

@@ -15,6 +15,9 @@ import flip.agent.api.Explanation;
 import flip.agent.api.Unserved;
 import flip.agent.config.AgreedSpecReader;
 import flip.agent.os.Threads;
+import flip.agent.runtime.ClusterAccess.Agreed;
+import flip.membership.protocol.AgentVersion;
+import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.ServerConditions;
@@ -26,6 +29,7 @@ import flip.systems.catalog.Order.Kind;
 import flip.systems.command.OrderTimers;
 import flip.systems.forecast.Forecaster;
 import flip.systems.placement.DocumentDraft;
+import flip.systems.placement.Move;
 import flip.systems.placement.PlacementRules;
 import java.nio.file.Path;
 import java.util.List;
@@ -151,6 +155,34 @@ class OrdersTest {
         assertThat(orders()).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {DRAIN, DRAIN + ", 'for_reboot': true", "'command': 'resume'"})
+    void aCommandDoesNotWaitForADatumThatWasBrokenBefore(String command) {
+        cluster.exclusions = ImmutableSortedSet.of(new Exclusion(new ServerId("c"), "job", "2"));
+        cluster.arrival =
+                moves -> moves.stream().noneMatch(it -> it.datum().datum().equals("2"));
+
+        assertThat(cluster.order(command).complete()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {DRAIN, DRAIN + ", 'at_once': true"})
+    void aDrainThatFailsAtABrokenDatumSuggestsToDisableIt(String command) {
+        cluster.arrival = moves -> {
+            cluster.arrival = later -> later.stream().noneMatch(moves::contains);
+            cluster.exclusions = ImmutableSortedSet.of(new Exclusion(
+                    moves.get(0).to().get(0), "job", moves.get(0).datum().datum()));
+            return false;
+        };
+
+        CommandResponse answer = cluster.order(command);
+
+        assertThat(answer.complete()).isFalse();
+        assertThat(answer.message())
+                .contains("has failed to acquire 1")
+                .endsWith("If job/1 is broken anyway, set it aside with `flip disable job 1`, and drain again");
+    }
+
     @Test
     void aDrainOfAllServersIsRefusedBeforeItsFirstStep() {
         long before = cluster.now().revision();
@@ -226,11 +258,44 @@ class OrdersTest {
 
     @Test
     void nothingIsDisabledWhileAnOlderAgentRuns() {
-        cluster.ofOlderVersion = Set.of(new ServerId("c"));
+        cluster.versions.put(new ServerId("c"), new AgentVersion(1, "1.1.0"));
 
         assertThat(catchThrowable(() -> cluster.order("'command': 'disable', 'datum': '1'")))
                 .hasMessageContaining("c is on an older version of flip");
         assertThat(orders()).isEmpty();
+    }
+
+    /** If that server returned with version 1.1.0, it could not read the document, and so could not join. */
+    @Test
+    void nothingIsDisabledWhileTheVersionOfAServerIsUnknown() {
+        cluster.versions.put(new ServerId("c"), AgentVersion.UNKNOWN);
+
+        assertThat(catchThrowable(() -> cluster.order("'command': 'disable', 'datum': '1'")))
+                .hasMessageContaining("has not heard from c");
+        assertThat(orders()).isEmpty();
+    }
+
+    @Test
+    void theVersionOfARemovedServerDoesNotPreventADisable() {
+        cluster.versions.put(new ServerId("gone"), new AgentVersion(1, "1.1.0"));
+
+        assertThat(cluster.order("'command': 'disable', 'datum': '1'").complete())
+                .isTrue();
+    }
+
+    @Test
+    void thePreviewOfANewServerShowsTheShareThatItGets() {
+        cluster.order("'command': 'data add', 'system': 'job', 'data': ['5', '6', '7', '8', '9']");
+        String add = "'command': 'server add', 'server': 'd', 'address': '127.0.0.1:4'";
+        Agreed before = cluster.now();
+
+        CommandResponse preview = cluster.order(add + ", 'dry_run': true");
+        cluster.order(add);
+
+        Agreed after = cluster.now();
+        List<Move> moves = Move.between(before.clusterSpec(), before.view(), after.clusterSpec(), after.view());
+        assertThat(preview.moves()).hasSize(2).isEqualTo(CommandResponse.Moved.of(moves, after.clusterSpec()));
+        assertThat(preview.message()).endsWith(" to d, once d has joined");
     }
 
     @Test
