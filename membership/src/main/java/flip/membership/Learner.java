@@ -110,7 +110,7 @@ final class Learner {
             self.stateTracker().learned(view);
             proposer.learned();
         }
-        viewLearned(view);
+        viewLearned(now, view);
         return true;
     }
 
@@ -148,7 +148,7 @@ final class Learner {
     private boolean adopted(Moment now, View view, Effects effects) {
         ServerState serverState = view.serverStates().get(self.id());
         enterGeneration(now, view);
-        viewLearned(view);
+        viewLearned(now, view);
         if (serverState == null) {
             effects.note(new Notice.Generic(
                             Notice.Code.SERVER_REFUSED,
@@ -166,10 +166,10 @@ final class Learner {
         castingVote.generationEntered();
     }
 
-    private void viewLearned(View view) {
+    private void viewLearned(Moment now, View view) {
         self.proposedDowns().learned(view);
         self.knownConfigs().learned(view);
         self.rememberConfigurations(view);
-        self.members().add(view.serverStates().keySet());
+        self.members().add(now, view.serverStates().keySet());
     }
 }

@@ -15,6 +15,7 @@ final class Member {
     private static final int MAX_IDENTITIES = 4;
 
     private final ServerId id;
+    private final Moment addedAt;
     private final TreeMap<Long, MemberIdentity> memberIdentities = new TreeMap<>();
     private final RoundTripTime roundTripTime = new RoundTripTime();
     private final Probe probe = new Probe();
@@ -46,8 +47,14 @@ final class Member {
     private Optional<ConfigVersion> asked = Optional.empty();
     private Optional<ConfigVersion> received = Optional.empty();
 
-    Member(ServerId id) {
+    Member(ServerId id, Moment addedAt) {
         this.id = id;
+        this.addedAt = addedAt;
+    }
+
+    /** When this process learned of the member. */
+    Moment addedAt() {
+        return addedAt;
     }
 
     ServerId id() {

@@ -18,7 +18,7 @@ import java.time.Duration;
  * @param leased whether the member says that it holds a lease
  * @param flags flags of the member's latest header
  * @param reached whether there was a round trip within L
- * @param silent time since the last round trip, or since the start when there was none
+ * @param silent time since the last round trip, or since this process learned of the member when there was none
  * @param statedAfter a moment after which the member wrote its latest header. A server that has restarted is reached
  *     before it has a new incarnation, and until then that header is still the one from before the restart
  * @param roundTrip smoothed round-trip time; zero before the first

@@ -39,11 +39,11 @@ final class Members {
     }
 
     /** Adds servers. Known ones keep their entries. */
-    void add(Collection<ServerId> ids) {
+    void add(Moment now, Collection<ServerId> ids) {
         TreeMap<ServerId, Member> sorted = new TreeMap<>(members);
         for (ServerId id : ids) {
             if (!id.equals(self)) {
-                sorted.computeIfAbsent(id, Member::new);
+                sorted.computeIfAbsent(id, it -> new Member(it, now));
             }
         }
         if (sorted.size() > members.size()) {
@@ -56,9 +56,9 @@ final class Members {
      * Adds a server that no configuration names. Anybody with the key can make up such servers, so their number is
      * limited to what a view can hold.
      */
-    void addUnlisted(ServerId id) {
+    void addUnlisted(Moment now, ServerId id) {
         if (members.size() < View.MAX_SERVERS) {
-            add(List.of(id));
+            add(now, List.of(id));
         }
     }
 

@@ -59,7 +59,6 @@ import java.util.random.RandomGenerator;
  */
 public final class Membership {
     private final LocalServer self;
-    private final Moment startedAt;
     private final LocalIncarnation local;
     private final Proposer proposer;
     private final Acceptor acceptor;
@@ -109,7 +108,6 @@ public final class Membership {
                 new ProposedDowns(),
                 new ExclusionRequests(),
                 new WriteLatency());
-        startedAt = now;
         joinStatus = new JoinStatus(self, now);
         wakeAt = now;
         lastEventAt = now;
@@ -143,9 +141,9 @@ public final class Membership {
                 recoveryProtocol,
                 configExchange,
                 castingVote);
-        self.members().add(file.roster().ids());
-        self.members().add(self.knownConfigs().latest().roster().ids());
-        self.members().add(self.knownView().serverStates().keySet());
+        self.members().add(now, file.roster().ids());
+        self.members().add(now, self.knownConfigs().latest().roster().ids());
+        self.members().add(now, self.knownView().serverStates().keySet());
     }
 
     /** Takes a message. Relayed messages for other servers are passed on. */
@@ -621,7 +619,7 @@ public final class Membership {
 
     /** Latest statements of the other servers about themselves. */
     public ImmutableSortedMap<ServerId, MemberStatus> members(Moment now) {
-        return receiver.members(now, startedAt);
+        return receiver.members(now);
     }
 
     /** Servers, this one too, that were lately refused because their state is an old copy. */

@@ -139,12 +139,12 @@ final class MessageReceiver {
         if (self.knownView().replaces(header.clusterId())) {
             // The sender belongs to a cluster that this one has replaced. Even if it is no longer configured, it may
             // still hold data, so it must be answered to learn that its cluster is gone.
-            self.members().addUnlisted(header.sender());
+            self.members().addUnlisted(now, header.sender());
         }
         if (!self.knownView().isFormed() && header.clusterId() != 0) {
             // The sender already has a cluster, and this server's file may be too old to list it. It is tracked all the
             // same, so that no second cluster forms beside it.
-            self.members().addUnlisted(header.sender());
+            self.members().addUnlisted(now, header.sender());
         }
         Optional<Member> known = self.members().find(header.sender());
         if (known.isEmpty()) {
@@ -305,11 +305,11 @@ final class MessageReceiver {
     }
 
     /** Latest statements of the other servers about themselves. */
-    ImmutableSortedMap<ServerId, MemberStatus> members(Moment now, Moment startedAt) {
+    ImmutableSortedMap<ServerId, MemberStatus> members(Moment now) {
         ImmutableSortedMap.Builder<ServerId, MemberStatus> members = ImmutableSortedMap.naturalOrder();
         for (Member member : self.members().all()) {
             MemberIdentity memberIdentity = member.current();
-            Moment since = Moment.later(startedAt, memberIdentity.reachedAt());
+            Moment since = Moment.later(member.addedAt(), memberIdentity.reachedAt());
             members.put(
                     member.id(),
                     new MemberStatus(

@@ -87,7 +87,7 @@ class MemberIdentityTest {
 
     @Test
     void recordedMessagesOfManyIdentitiesGetFewAnswersAndPushNoProvenOneOut() {
-        Member member = new Member(new ServerId("a"));
+        Member member = new Member(new ServerId("a"), new Moment(0));
         member.identityOrNew(1).heardProven(new Moment(1), 100);
 
         int answers = 0;

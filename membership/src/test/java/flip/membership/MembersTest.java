@@ -13,10 +13,10 @@ class MembersTest {
     @Test
     void madeUpServersHaveLimitedRoom() {
         Members members = new Members(new ServerId("a"), new Moment(0));
-        members.add(List.of(new ServerId("b")));
+        members.add(new Moment(0), List.of(new ServerId("b")));
 
         for (int number = 0; number < 2 * View.MAX_SERVERS; number++) {
-            members.addUnlisted(new ServerId("x" + number));
+            members.addUnlisted(new Moment(0), new ServerId("x" + number));
         }
 
         assertThat(members.all()).hasSize(View.MAX_SERVERS);

@@ -15,10 +15,12 @@ import flip.membership.protocol.Moment;
 import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.PossibleHoldings;
 import flip.membership.protocol.RecoveryOrder;
+import flip.membership.protocol.Server;
 import flip.membership.protocol.View;
 import flip.membership.protocol.WitnessState;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ClusterSpecReader;
+import flip.systems.catalog.SystemSpec;
 import flip.systems.event.Event;
 import flip.systems.event.RunOutcome;
 import flip.systems.reconciler.HoldingState;
@@ -256,6 +258,24 @@ class NodeTest {
 
         assertThat(all.table()).contains("192.168.0.3 flip1");
         assertThat(all.testNode("flip").status().configurationVersion()).isEqualTo(1);
+    }
+
+    @Test
+    void aNewServerIsSilentOnlySinceItWasAdded() {
+        List<Server> servers = List.of(Given.server("a"), Given.server("b"), Given.server("c"), Given.server("new"));
+        SystemSpec spec = Given.spec(List.of("a", "b"), "x");
+        ClusterSpec larger = Given.clusterSpec(1, servers, spec);
+        NodeCluster all = new NodeCluster(Given.clusterSpec(servers.subList(0, 3), spec), text -> larger);
+        all.allStart();
+        all.passes(Duration.ofMinutes(4));
+
+        all.testNode("a").proposes(larger.configuration().text());
+        all.passes(Duration.ofSeconds(3));
+
+        assertThat(all.testNode("a").node().members())
+                .hasEntrySatisfying(
+                        Given.id("new"),
+                        it -> assertThat(it.silent()).isBetween(Duration.ofSeconds(2), Duration.ofSeconds(3)));
     }
 
     /** I3: under {@code freeze}, the others do not have to wait until the handover times out. */
