@@ -247,6 +247,7 @@ final class MessageReceiver {
     /** Returns whether a member has a lease of another cluster. Such a member does not join this cluster. */
     private boolean isInOtherCluster(Moment now, Member member) {
         return self.knownView().isFormed()
+                && member.current().clusterId() != 0 // It may have a lease before its first view is on its disk.
                 && member.current().clusterId() != self.knownView().clusterId()
                 && member.current().isLeased()
                 && self.isReached(now, member.id());

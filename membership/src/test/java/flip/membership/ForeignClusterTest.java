@@ -3,8 +3,11 @@ package flip.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.membership.protocol.ClusterConfig;
+import flip.membership.protocol.PersistentState;
+import flip.membership.protocol.View;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /** A server comes from a cluster with version 12 to one with version 1, and the same key. */
@@ -151,6 +154,23 @@ class ForeignClusterTest {
         assertThat(cluster.get("a").view().clusterId()).isEqualTo(production);
         assertThat(cluster.get("c").view().clusterId()).isEqualTo(trial);
         assertThat(cluster.noticesWith("c runs in another cluster")).hasSize(2);
+    }
+
+    /** A header names the view on the sender's disk, so a server can report its lease before it reports its cluster. */
+    @Test
+    void aServerThatIsSlowToStoreTheFirstViewIsInNoOtherCluster() {
+        cluster.start("a", "b", "c").runUntil(() -> isOnDisk("c", PersistentState::accepted));
+        cluster.fullDisks.add("c");
+
+        cluster.runFor(LONG);
+
+        assertThat(isOnDisk("c", PersistentState::knownView)).isFalse();
+        assertThat(cluster.noticesWith("runs in another cluster")).isEmpty();
+    }
+
+    private boolean isOnDisk(String server, Function<PersistentState, View> view) {
+        PersistentState state = cluster.disks.get(server);
+        return state != null && view.apply(state).isFormed();
     }
 
     @Test
