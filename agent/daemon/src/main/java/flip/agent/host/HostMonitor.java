@@ -67,11 +67,13 @@ public final class HostMonitor implements AutoCloseable {
     /**
      * Result of a scan.
      *
+     * @param startedNanos when the scan began, by {@link System#nanoTime}
      * @param present data whose address is on its interface here, whoever put it there
      * @param absent data whose address is not
      * @param probed interfaces that need link probes
      */
     public record Scan(
+            long startedNanos,
             HostFacts facts,
             ImmutableSet<DatumName> present,
             ImmutableSet<DatumName> absent,
@@ -157,9 +159,11 @@ public final class HostMonitor implements AutoCloseable {
 
     /** Scans only the interfaces, on the calling thread. This is for the start. */
     public static Scan scanOnce(ClusterSpec clusterSpec, ServerId self, InetAddress own) {
+        long started = System.nanoTime();
         try {
             LocalNetwork network = LocalNetwork.read(clusterSpec, self, own);
             return new Scan(
+                    started,
                     interfaceFacts(clusterSpec, network),
                     ImmutableSet.of(),
                     ImmutableSet.of(),
@@ -167,7 +171,7 @@ public final class HostMonitor implements AutoCloseable {
         } catch (SocketException e) {
             log.warn(UNREADABLE, e.getMessage());
             HostFacts none = new HostFacts(clusterSpec.configuration().version(), false, true, ImmutableList.of());
-            return new Scan(none, ImmutableSet.of(), ImmutableSet.of(), ImmutableList.of());
+            return new Scan(started, none, ImmutableSet.of(), ImmutableSet.of(), ImmutableList.of());
         }
     }
 
@@ -292,6 +296,7 @@ public final class HostMonitor implements AutoCloseable {
     }
 
     private void scan() {
+        long started = System.nanoTime();
         ClusterSpec spec = clusterSpec;
         LocalNetwork network;
         try {
@@ -324,6 +329,7 @@ public final class HostMonitor implements AutoCloseable {
                 .addAll(privileges.defects())
                 .build();
         listener.scanned(new Scan(
+                started,
                 new HostFacts(ofInterfaces.revision(), ofInterfaces.cutOff(), ofInterfaces.canServe(), defects),
                 network.present(),
                 network.absent(),

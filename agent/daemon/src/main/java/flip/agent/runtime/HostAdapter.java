@@ -91,11 +91,7 @@ final class HostAdapter implements NodeAdapter, AutoCloseable {
     /** Addresses of this host at the last scan, whoever put them there. */
     private volatile ImmutableSet<DatumName> present = ImmutableSet.of();
 
-    /** Addresses of other servers that were here at the last scan. Only on the event loop. */
-    private ImmutableSet<DatumName> misplaced = ImmutableSet.of();
-
-    /** Misplaced addresses that were also here at the scan before, although flip has removed them. */
-    private volatile ImmutableSet<DatumName> returning = ImmutableSet.of();
+    private final MisplacedAddresses misplaced;
 
     /**
      * Scans the interfaces once, and opens the sockets for link probes. That may block.
@@ -118,6 +114,7 @@ final class HostAdapter implements NodeAdapter, AutoCloseable {
         this.watch = services.watch();
         this.isHeld = isHeld;
         this.linkProber = linkProber;
+        misplaced = new MisplacedAddresses(node::isStranded);
         firstScan = HostMonitor.scanOnce(settings.clusterSpec(), settings.self(), own.get());
         linkProber.open(firstScan.probed());
         HostMonitor.Sources sources =
@@ -141,6 +138,7 @@ final class HostAdapter implements NodeAdapter, AutoCloseable {
 
     @Override
     public void runEnded(long id, RunOutcome outcome) {
+        misplaced.runEnded(System.nanoTime());
         if (!(outcome instanceof RunOutcome.Succeeded)) {
             monitor.scanSoon();
         }
@@ -232,15 +230,6 @@ final class HostAdapter implements NodeAdapter, AutoCloseable {
         });
     }
 
-    /** Reports the addresses of other servers that are here. */
-    private void findMisplaced(ImmutableSet<DatumName> here) {
-        present = here;
-        ImmutableSet<DatumName> now = here.stream().filter(node::isStranded).collect(ImmutableSet.toImmutableSet());
-        now.forEach(name -> input.submit(new Event.Found(name.system(), name.datum())));
-        returning = Sets.intersection(misplaced, now).immutableCopy();
-        misplaced = now;
-    }
-
     /** Reports held addresses that are missing at two scans in a row. Without a watch, nothing else notices that. */
     private void findRemoved(ImmutableSet<DatumName> absent) {
         // Addresses with former settings may be on their former interfaces.
@@ -276,7 +265,7 @@ final class HostAdapter implements NodeAdapter, AutoCloseable {
      */
     List<Problem> problems(boolean formed) {
         List<Problem> problems = new ArrayList<>(monitor.problems());
-        returning.forEach(name -> problems.add(problem(ProblemCode.ADDRESS_MISPLACED, name, PUT_BACK)));
+        misplaced.returning().forEach(name -> problems.add(problem(ProblemCode.ADDRESS_MISPLACED, name, PUT_BACK)));
         removedNanos.keySet().forEach(name -> problems.add(problem(ProblemCode.ADDRESS_REMOVED, name, REMOVED)));
         if (!formed) {
             present.forEach(name -> problems.add(problem(ProblemCode.ADDRESS_IN_USE, name, IN_USE_BEFORE)));
@@ -298,9 +287,11 @@ final class HostAdapter implements NodeAdapter, AutoCloseable {
     private final class ScanListener implements HostMonitor.Listener {
         @Override
         public void scanned(HostMonitor.Scan scan) {
-
             input.execute(() -> {
-                findMisplaced(scan.present());
+                present = scan.present();
+                misplaced
+                        .scanned(scan.startedNanos(), present)
+                        .forEach(name -> input.submit(new Event.Found(name.system(), name.datum())));
                 evaluate(scan.facts());
                 findRemoved(scan.absent());
             });

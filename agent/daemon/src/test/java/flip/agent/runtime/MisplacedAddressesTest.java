@@ -1,0 +1,33 @@
+package flip.agent.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import flip.systems.catalog.DatumName;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class MisplacedAddressesTest {
+    private static final DatumName OURS = new DatumName("ip", "10.0.0.50");
+    private static final DatumName THEIRS = new DatumName("ip", "10.0.0.51");
+
+    private final MisplacedAddresses misplaced = new MisplacedAddresses(THEIRS::equals);
+
+    @Test
+    void anAddressThatFlipReleasedDuringTheScanIsNotMisplaced() {
+        misplaced.runEnded(150);
+
+        assertThat(misplaced.scanned(100, Set.of(OURS, THEIRS))).isEmpty();
+        assertThat(misplaced.scanned(200, Set.of(OURS, THEIRS))).containsExactly(THEIRS);
+        assertThat(misplaced.returning()).isEmpty();
+    }
+
+    @Test
+    void anAddressThatIsBackAfterItsRemovalIsReturning() {
+        misplaced.scanned(100, Set.of(THEIRS));
+        misplaced.runEnded(150);
+
+        misplaced.scanned(200, Set.of(THEIRS));
+
+        assertThat(misplaced.returning()).containsExactly(THEIRS);
+    }
+}
