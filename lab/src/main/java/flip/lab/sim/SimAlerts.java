@@ -140,7 +140,8 @@ final class SimAlerts implements SimHost.Listener, FailoverTracker.Listener {
         simulation.after(AlertPolicy.CHECK_PERIOD.toNanos(), () -> poll(mine));
         diagnosis()
                 .filter(it -> !mine.node.isStopping())
-                .flatMap(it -> mine.policy.check(host.now(), it, moves()))
+                .flatMap(it -> mine.policy.check(
+                        host.now(), it, moves(), host.status().orElseThrow().oldConnections()))
                 .ifPresent(alert -> send(mine, alert));
         memory = mine.policy.memory();
     }

@@ -45,7 +45,8 @@ class SimStallTest {
                     .as("after %d ms", millis)
                     .contains("a");
             assertThat(state("a")).isEqualTo(HoldingState.LINGERING);
-            assertThat(oldConnections()).isEqualTo(new OldConnections(false, ImmutableSortedSet.of(address)));
+            assertThat(oldConnections())
+                    .isEqualTo(new OldConnections(ImmutableSortedSet.of(), ImmutableSortedSet.of(address)));
         }
     }
 
@@ -70,7 +71,7 @@ class SimStallTest {
         sim.until(() -> state("b") != HoldingState.DOWN);
         assertThat(sim.host("b").passesTo(address)).contains(HOLD);
         assertThat(sim.host("b").status().orElseThrow().lingering()).isEmpty();
-        assertThat(oldConnections().isUndecided()).isTrue();
+        assertThat(oldConnections().undecided()).containsExactly(sim.host("a").id());
         sim.run(4500);
         assertThat(sim.host("b").passesTo(address)).contains(HOLD);
         sim.run(200);

@@ -12,12 +12,16 @@ import flip.membership.protocol.ServerId;
 import flip.systems.catalog.DatumName;
 import flip.systems.diagnosis.Alert.News;
 import flip.systems.placement.MoveCause;
+import flip.systems.reconciler.OldConnections;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -30,6 +34,10 @@ import java.util.stream.Stream;
  *
  * <p>So that one incident makes one alert, three things are no news: an error that the last alert has named before it
  * had lasted, the changing symptoms of an outage, and further moves away from a service that is known to flap.
+ *
+ * <p>With {@code linger}, a move from a server that may only have stalled is <em>deferred</em> for a few seconds, so
+ * that its alert can say whether the connections were kept. It delays no other alert, and goes along with any that is
+ * due.
  *
  * <p>The caller calls {@link #check} every few seconds, sends the alert that it returns, and then calls
  * {@link #delivered} or {@link #failed}. It should store the {@link #memory} when that changes, but must go on if it
@@ -54,6 +62,9 @@ public final class AlertPolicy {
     /** Most moves that wait for an alert. Older ones are dropped, as they are from the agent's journal. */
     private static final int MAX_UNTOLD = 200;
 
+    /** Longest time for which a move waits to learn what has become of its old connections. */
+    private static final Duration MAX_DEFERRAL = Duration.ofSeconds(5);
+
     /**
      * A failover that is over.
      *
@@ -73,11 +84,20 @@ public final class AlertPolicy {
         public static final Memory EMPTY = new Memory(ImmutableSortedSet.of(), ImmutableList.of());
     }
 
+    private record Deferral(List<ServerId> from, Moment until) {
+        boolean isOver(Moment now, OldConnections oldConnections) {
+            return !until.isAfter(now) || Collections.disjoint(from, oldConnections.undecided());
+        }
+    }
+
     private final ServerId self;
     private final RateLimit rate = new RateLimit(RATE_INTERVAL, BURST);
     private final LastingErrors lasting;
     private final OutageExtent extent;
     private final List<Long> untold;
+
+    /** The moves that make no alert due yet, by their ids. */
+    private final Map<Long, Deferral> deferred = new TreeMap<>();
 
     /** Ids of the moves in the last call of {@link #check}, so that no move is reported twice. */
     private Set<Long> counted;
@@ -129,12 +149,13 @@ public final class AlertPolicy {
      *
      * @param moves the failovers that are over, whether or not an earlier call has listed them
      */
-    public Optional<Alert> check(Moment now, Diagnosis diagnosis, List<Move> moves) {
+    public Optional<Alert> check(Moment now, Diagnosis diagnosis, List<Move> moves, OldConnections oldConnections) {
         ImmutableSortedSet<ProblemId> errors = lasting.update(now, diagnosis);
         named = ImmutableSet.copyOf(Sets.filter(named, lasting::isRecent));
         told = ImmutableSortedSet.copyOf(Sets.union(told, Sets.intersection(named, errors)));
         Set<DatumName> unserved = extent.update(now, diagnosis);
-        count(moves);
+        count(now, moves);
+        deferred.values().removeIf(it -> it.isOver(now, oldConnections));
         Optional<Finding> headline = headline(now, diagnosis, errors);
         boolean hasSpread = headline.filter(it -> extent.isUntold(now, it)).isPresent();
         // An all-clear would be false while an error is present that has not lasted yet. Any other alert needs an
@@ -142,8 +163,9 @@ public final class AlertPolicy {
         boolean canTell = errors.isEmpty() ? lasting.isCalm(now) : headline.isPresent();
         boolean isRetry = !retryDelay.isZero();
         News news = canTell ? news(now, errors, hasSpread, isRetry && untold.isEmpty()) : News.NONE;
+        boolean isMoveDue = isRetry ? !untold.isEmpty() : !deferred.keySet().containsAll(untold);
         if (inFlight.isPresent()
-                || (news == News.NONE && untold.isEmpty())
+                || (news == News.NONE && !isMoveDue)
                 || (isRetry ? retryAt.isAfter(now) : !rate.tryAcquire(now))) {
             return Optional.empty();
         }
@@ -228,7 +250,7 @@ public final class AlertPolicy {
     }
 
     /** Queues the new moves for an alert. Every server sees a move, so only its new owner reports it. */
-    private void count(List<Move> moves) {
+    private void count(Moment now, List<Move> moves) {
         for (Move move : moves) {
             if (!counted.contains(move.id())
                     && move.cause().isUnplanned()
@@ -236,6 +258,7 @@ public final class AlertPolicy {
                     && !move.from().contains(self)
                     && !isKnownFlapping(move)) {
                 untold.add(move.id());
+                deferred.put(move.id(), new Deferral(move.from(), now.plus(MAX_DEFERRAL)));
             }
         }
         untold.subList(0, Math.max(0, untold.size() - MAX_UNTOLD)).clear();

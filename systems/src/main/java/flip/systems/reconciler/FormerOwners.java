@@ -1,6 +1,7 @@
 package flip.systems.reconciler;
 
 import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Table;
 import com.google.common.collect.TreeBasedTable;
 import flip.membership.protocol.Message;
@@ -14,6 +15,7 @@ import flip.systems.event.Passing;
 import flip.systems.placement.PlacedGroup;
 import flip.systems.placement.Plan;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -159,7 +161,10 @@ final class FormerOwners {
     }
 
     OldConnections oldConnections() {
-        return new OldConnections(heard.values().stream().anyMatch(Heard::isHold), ImmutableSortedSet.copyOf(kept));
+        ImmutableSortedSet<ServerId> undecided = heard.rowMap().values().stream()
+                .flatMap(row -> Maps.filterValues(row, Heard::isHold).keySet().stream())
+                .collect(ImmutableSortedSet.toImmutableSortedSet(Comparator.naturalOrder()));
+        return new OldConnections(undecided, ImmutableSortedSet.copyOf(kept));
     }
 
     /** Moment at which {@link #expire} is due. */

@@ -13,6 +13,7 @@ import flip.systems.diagnosis.Alert.News;
 import flip.systems.diagnosis.AlertPolicy.Memory;
 import flip.systems.diagnosis.AlertPolicy.Move;
 import flip.systems.placement.MoveCause;
+import flip.systems.reconciler.OldConnections;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** This server is a, and its partner is b. */
 class AlertPolicyTest {
@@ -36,6 +38,7 @@ class AlertPolicyTest {
     private Moment now = new Moment(0);
     private AlertPolicy policy = new AlertPolicy(SELF, now, Memory.EMPTY, Duration.ZERO, moves);
     private ImmutableSortedSet<ServerId> stopped = ImmutableSortedSet.of();
+    private OldConnections oldConnections = OldConnections.NONE;
     private boolean isRelayAway;
     private int tries;
 
@@ -48,7 +51,7 @@ class AlertPolicyTest {
         Diagnosis diagnosis = new Diagnosis(SELF, ImmutableList.copyOf(findings), stopped, 0);
         List<Alert> delivered = new ArrayList<>();
         for (int second = 0; second < seconds; second++) {
-            policy.check(now, diagnosis, moves).ifPresent(alert -> {
+            policy.check(now, diagnosis, moves, oldConnections).ifPresent(alert -> {
                 tries++;
                 if (isRelayAway) {
                     policy.failed(now);
@@ -76,6 +79,63 @@ class AlertPolicyTest {
         assertThat(during(20)).isEmpty();
         assertThat(during(100, DOWN)).isEmpty();
         assertThat(during(1000)).extracting(Alert::news).containsExactly(News.ALL_CLEAR);
+    }
+
+    /** This server takes over from b, and holds the packets of its connections. */
+    private void takeOverFromAServerThatMayHaveStalled() {
+        moves.add(move(2, MoveCause.SERVER_DOWN, OTHER, SELF));
+        oldConnections = new OldConnections(ImmutableSortedSet.of(OTHER), ImmutableSortedSet.of());
+    }
+
+    @Test
+    void allMovesFromAServerThatMayHaveStalledWaitUntilThatIsKnown() {
+        takeOverFromAServerThatMayHaveStalled();
+        moves.add(new Move(3, "job", MoveCause.SERVER_DOWN, List.of(OTHER), List.of(SELF)));
+        assertThat(during(3, DOWN)).isEmpty();
+
+        oldConnections = OldConnections.NONE;
+
+        assertThat(during(1)).extracting(Alert::failovers).containsExactly(ImmutableList.of(2L, 3L));
+    }
+
+    @Test
+    void aMoveWaitsForItsOldConnectionsForFiveSecondsAtMost() {
+        takeOverFromAServerThatMayHaveStalled();
+
+        assertThat(during(5, DOWN)).isEmpty();
+        assertThat(during(1, DOWN)).extracting(Alert::failovers).containsExactly(ImmutableList.of(2L));
+    }
+
+    @Test
+    void aMoveThatWaitsForItsOldConnectionsIsToldAfterARestart() {
+        takeOverFromAServerThatMayHaveStalled();
+        during(1, DOWN);
+
+        oldConnections = OldConnections.NONE;
+        restart(Duration.ZERO);
+
+        assertThat(during(1, DOWN)).extracting(Alert::failovers).containsExactly(ImmutableList.of(2L));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"error", "move", "retry"})
+    void noOtherAlertWaitsForOldConnections(String other) {
+        if (other.equals("error")) {
+            during(30, NO_WITNESS);
+        } else {
+            moves.add(move(3, MoveCause.UNHEALTHY, new ServerId("c"), SELF));
+        }
+        if (other.equals("retry")) {
+            isRelayAway = true;
+            during(10, NO_WITNESS);
+            isRelayAway = false;
+        }
+
+        takeOverFromAServerThatMayHaveStalled();
+
+        assertThat(during(1, NO_WITNESS, DOWN))
+                .singleElement()
+                .satisfies(it -> assertThat(it.failovers()).contains(2L));
     }
 
     @Test

@@ -126,11 +126,8 @@ public final class AlertHook implements AutoCloseable {
             if (!now.report().isLeaving()) {
                 history.observe(Instant.now(), now.diagnosis());
                 List<Failover> journal = failovers.get();
-                // In a few seconds, the alert can say whether the lost server has only stalled.
-                if (!now.oldConnections().isUndecided()) {
-                    current.check(now(), now.diagnosis(), moves(journal))
-                            .ifPresent(it -> send(current, hook, it, now, journal));
-                }
+                current.check(now(), now.diagnosis(), moves(journal), now.oldConnections())
+                        .ifPresent(it -> send(current, hook, it, now, journal));
             }
         } catch (AgentUnavailableException e) {
             log.debug("the status is read again: {}", e.getMessage());

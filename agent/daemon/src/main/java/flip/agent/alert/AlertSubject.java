@@ -13,6 +13,7 @@ import flip.systems.diagnosis.Verdict;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Makes the subject of an alert. It says the effect first, because a phone shows only the first few words. */
@@ -38,7 +39,10 @@ final class AlertSubject {
             parts.add(0, isHealthy ? "healthy again" : "healthy again, apart from planned maintenance");
         }
         int moves = alert.failovers().size();
-        if (moves > 0) {
+        if (moves > 1 && areSeveralAway(state)) {
+            // One move out of so many says little, and the body sums them up.
+            parts.add(moves + " failovers");
+        } else if (moves > 0) {
             Optional<Failover> last = failovers.stream()
                     .filter(it -> it.id() == alert.failovers().get(moves - 1))
                     .findFirst();
@@ -92,36 +96,42 @@ final class AlertSubject {
                 .filter(due -> headline.filter(it -> !it.equals(due)
                                 && (due.system().isEmpty() || !due.system().equals(it.system())))
                         .isPresent());
-        List<Finding> absent = state.diagnosis().findings().stream()
-                .filter(AlertSubject::isAbsence)
-                .toList();
-        boolean areSeveral = absent.stream().map(Finding::server).distinct().count() > 1;
+        boolean areSeveral = areSeveralAway(state);
         List<String> parts = new ArrayList<>();
         Stream.concat(headline.stream(), lesser.stream())
                 .filter(it -> !areSeveral || !isAbsence(it))
                 .forEach(it -> parts.add(message(it, state)));
         if (areSeveral) {
-            listServers(absent, ProblemCode.SERVER_DOWN, "is down", "are down").ifPresent(parts::add);
-            listServers(absent, ProblemCode.SERVER_SUSPECTED, "does not answer", "do not answer")
-                    .ifPresent(parts::add);
+            String predicate = absences(state)
+                    .map(Finding::code)
+                    .distinct()
+                    .map(it -> it == ProblemCode.SERVER_DOWN ? "are down" : "do not answer")
+                    .sorted()
+                    .collect(Collectors.joining(" or "));
+            parts.add(Names.list(absentServers(state), MAX_NAMED_SERVERS) + " " + predicate);
         }
         return parts;
+    }
+
+    private static boolean areSeveralAway(Assessment state) {
+        return absentServers(state).size() > 1;
+    }
+
+    private static List<String> absentServers(Assessment state) {
+        return absences(state)
+                .flatMap(it -> it.server().stream())
+                .map(ServerId::value)
+                .distinct()
+                .toList();
+    }
+
+    private static Stream<Finding> absences(Assessment state) {
+        return state.diagnosis().findings().stream().filter(AlertSubject::isAbsence);
     }
 
     private static boolean isAbsence(Finding finding) {
         return finding.code() == ProblemCode.SERVER_SUSPECTED
                 || (finding.code() == ProblemCode.SERVER_DOWN && finding.cause() != Finding.Cause.JOINING);
-    }
-
-    private static Optional<String> listServers(List<Finding> absent, ProblemCode code, String ofOne, String ofMany) {
-        List<String> names = absent.stream()
-                .filter(it -> it.code() == code)
-                .flatMap(it -> it.server().stream())
-                .map(ServerId::value)
-                .toList();
-        return names.isEmpty()
-                ? Optional.empty()
-                : Optional.of(Names.list(names, MAX_NAMED_SERVERS) + " " + (names.size() == 1 ? ofOne : ofMany));
     }
 
     private static String message(Finding headline, Assessment state) {

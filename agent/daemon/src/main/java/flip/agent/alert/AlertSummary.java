@@ -90,9 +90,14 @@ final class AlertSummary {
             sentences.add("These are the last of " + all.size() + " failovers, which `flip events` lists");
         }
         Streams.findLast(all.stream().filter(this::hasKeptConnections))
-                .ifPresent(it -> sentences.add("%s was back within seconds, so the open connections of %s were kept"
-                        .formatted(String.join(" ", it.from()), it.names())));
+                .ifPresent(it -> sentences.add("%s was back within seconds, so the open %s of %s were kept"
+                        .formatted(String.join(" ", it.from()), keptKind(it), it.names())));
         return sentences;
+    }
+
+    /** An IPv6 address that has moved along has lost its connections. */
+    private static String keptKind(Failover failover) {
+        return failover.data().stream().anyMatch(it -> it.contains(":")) ? "IPv4 connections" : "connections";
     }
 
     private boolean hasKeptConnections(Failover failover) {

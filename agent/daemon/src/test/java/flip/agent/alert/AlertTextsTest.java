@@ -66,13 +66,29 @@ class AlertTextsTest {
         pass(60);
         failOver(1600);
         pass(4);
-        OldConnections kept = new OldConnections(false, ImmutableSortedSet.of(new DatumName("ip", "10.0.0.50")));
-        state = new Assessment(state.report(), state.diagnosis(), state.texts(), kept);
+        keepConnectionsOf("10.0.0.50");
 
         assertThat(summary(alert(News.NONE, 1L))).startsWith("""
                 What happened: ip/10.0.0.50 moved from web1 to web2, because web1 is down.
                   web1 was back within seconds, so the open connections of ip/10.0.0.50 were kept.
                 """);
+    }
+
+    @Test
+    void theConnectionsOfAnIpv6AddressThatMovedAlongAreNotSaidToBeKept() {
+        pass(60);
+        record("ip", List.of("10.0.0.50", "fd00::50"), "web1", "server_down", 1600, true);
+        pass(4);
+        keepConnectionsOf("10.0.0.50");
+
+        assertThat(summary(alert(News.NONE, 1L)))
+                .contains("the open IPv4 connections of ip/10.0.0.50 and 1 more were kept.");
+    }
+
+    private void keepConnectionsOf(String address) {
+        OldConnections kept =
+                new OldConnections(ImmutableSortedSet.of(), ImmutableSortedSet.of(new DatumName("ip", address)));
+        state = new Assessment(state.report(), state.diagnosis(), state.texts(), kept);
     }
 
     @Test
@@ -358,6 +374,18 @@ class AlertTextsTest {
     }
 
     @Test
+    void theSubjectAfterTheLossOfManyServersOnlyCountsTheFailovers() {
+        record("ip", "10.0.0.50", "s1", "server_down", 1600, true);
+        record("mail", "10.0.0.60", "s2", "server_down", 1600, true);
+        record("dns", "10.0.0.53", "s3", "server_down", 1600, true);
+        Finding suspected = Finding.of(ProblemCode.SERVER_SUSPECTED, new ServerId("s4"));
+        pass(2, down("s1"), down("s2"), down("s3"), suspected, down("s5"));
+
+        assertThat(subject(alert(News.NONE, 1L, 2L, 3L)))
+                .isEqualTo("flip on web2: s1, s2, s3 and 2 more are down or do not answer; 3 failovers");
+    }
+
+    @Test
     void theStatusInAMailHasNoStandingCaveats() {
         StatusReport report = REPORT.withoutCaveats();
 
@@ -380,14 +408,19 @@ class AlertTextsTest {
 
     /** Adds a move to web2 that begins now. */
     private void record(String system, String datum, String from, String cause, long millis, boolean isMeasured) {
+        record(system, List.of(datum), from, cause, millis, isMeasured);
+    }
+
+    private void record(String system, List<String> data, String from, String cause, long millis, boolean isMeasured) {
         String json = """
-                {id: %d, system: %s, data: ["%s"], count: 1, from: [%s], to: [web2], cause: %s,
+                {id: %d, system: %s, data: ["%s"], count: %d, from: [%s], to: [web2], cause: %s,
                  reason: "web1 is down", started_at: "%s", ended_at: "%s", gap_ms: %s, upper_bound: true,
                  steps: [], advice: ""}
                 """.formatted(
                         journal.size() + 1,
                         system,
-                        datum,
+                        String.join("\", \"", data),
+                        data.size(),
                         from,
                         cause,
                         now,
