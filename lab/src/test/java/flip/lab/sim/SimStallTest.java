@@ -116,6 +116,21 @@ class SimStallTest {
         assertThat(sim.lines()).noneMatch(it -> it.contains("runs LINGER"));
     }
 
+    @ParameterizedTest
+    @CsvSource({"3000, 0", "5800, 1", "9000, 1"})
+    void theFormerOwnerSaysOnceThatAStallWasTooLong(long millis, int notices) {
+        start(false);
+
+        sim.host("a").pause(true);
+        sim.run(millis);
+        sim.host("a").resume();
+        sim.run(10_000);
+
+        assertThat(sim.lines())
+                .filteredOn(it -> it.contains("has lost the open connections of lock/10.0.0.50"))
+                .hasSize(notices);
+    }
+
     private void start(boolean hasWitness) {
         SimConfig plain = SimFixture.driven(SimFixture.simConfig(hasWitness ? 2 : 3, 2, TIMING, address.datum()));
         SimConfig config = plain.with(ImmutableList.of(

@@ -9,7 +9,9 @@ import flip.systems.placement.Plan;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -40,6 +42,12 @@ final class KeptConnections {
     /** End of the latest lease. The membership forgets it when the incarnation ends. */
     private Moment leaseEnd = Moment.NEVER;
 
+    /** Latest moment at which this server was without a lease. */
+    private Moment unleasedAt = Moment.NEVER;
+
+    /** Addresses whose time is over. Their connections are lost if it turns out that another server has them. */
+    private final Set<DatumName> expired = new TreeSet<>();
+
     private boolean isClosed;
 
     private record Suspension(Holding holding, Moment until) {}
@@ -67,7 +75,27 @@ final class KeptConnections {
     /** Notes the lease, and gives up the suspensions whose time is over. It is called after every event. */
     void update(Moment now, Moment leaseUntil) {
         leaseEnd = Moment.later(leaseEnd, leaseUntil);
+        if (!leaseUntil.isAfter(now)) {
+            unleasedAt = now;
+        }
+        suspensions.forEach((name, it) -> noteIfExpired(now, name, it.until()));
         suspensions.values().removeIf(it -> !it.until().isAfter(now));
+        for (DatumName name : List.copyOf(expired)) {
+            if (holdings.state(name) == HoldingState.ALIVE
+                    || desiredState.plan().find(name).isEmpty()) {
+                expired.remove(name);
+            } else if (desiredState.isOwnedElsewhere(name)) {
+                expired.remove(name);
+                lingering.missed(name, MAX_STALL);
+            }
+        }
+    }
+
+    /** An address that has failed while the lease went on was not released for a stall. */
+    private void noteIfExpired(Moment now, DatumName name, Moment until) {
+        if (!until.isAfter(now) && !unleasedAt.plus(MAX_STALL).isBefore(until)) {
+            expired.add(name);
+        }
     }
 
     /**
@@ -78,10 +106,12 @@ final class KeptConnections {
     void releasing(Moment now, Holding holding, boolean mayBeStall) {
         DatumName name = holding.name();
         Moment until = Moment.earlier(leaseEnd, now).plus(MAX_STALL);
-        if (mayBeStall && !isClosed && until.isAfter(now) && !holding.wasReassigned() && isCovered(holding)) {
-            suspensions.put(name, new Suspension(holding, until));
-        } else {
-            suspensions.remove(name);
+        suspensions.remove(name);
+        if (mayBeStall && !isClosed && !holding.wasReassigned() && isCovered(holding)) {
+            noteIfExpired(now, name, until);
+            if (until.isAfter(now)) {
+                suspensions.put(name, new Suspension(holding, until));
+            }
         }
     }
 

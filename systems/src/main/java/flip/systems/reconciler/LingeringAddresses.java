@@ -233,6 +233,14 @@ final class LingeringAddresses {
                 notice(Notice.Code.LINGER_ENDED, name, sentence).with("connections", resets)));
     }
 
+    /** Reports that an address has moved in a stall which was too long for its connections. */
+    void missed(DatumName name, Duration limit) {
+        String sentence =
+                "this server has lost the open connections of %s, because it was not back and healthy %d s after its lease had ended"
+                        .formatted(name, limit.toSeconds());
+        publish(Notice.Code.LINGER_ENDED, name, sentence);
+    }
+
     private void publish(Notice.Code code, DatumName name, String sentence) {
         actions.add(new Action.Publish(notice(code, name, sentence)));
     }

@@ -50,7 +50,7 @@ enum Metric {
     LINGERING_CONNECTIONS(
             Scope.CLUSTER,
             Type.GAUGE,
-            "Connections that a former owner is finishing after a planned move. Absent unless a server lingers.",
+            "Connections that a former owner is finishing after a planned move or a stall. Absent unless a server lingers.",
             "system",
             "server"),
     DATUM_OWNERS_OMITTED(Scope.CLUSTER, Type.GAUGE, "Series that flip_datum_owner leaves out because of its limit."),

@@ -95,7 +95,7 @@ final class FailoverTexts {
                 : "";
         return switch (record.delay()) {
             case NONE -> "";
-            case STALL -> stallAdvice(self, record.stall(), timing);
+            case STALL -> stallAdvice(self, record.stall(), timing) + connectionsAdvice(self, record.system());
             case LEASE_AWAITED_WITNESS -> "The lease ended while this server waited for the witness." + testWitness;
             case LEASE_LOST -> "Look in `flip events` for a lost quorum, a stalled host, or a driver that ended.";
             case WITNESS -> "The failover waited for the witness." + testWitness;
@@ -153,7 +153,15 @@ final class FailoverTexts {
         return "%s had stalled for %d ms. ".formatted(self, stall.toMillis())
                 + (isVmEnough
                         ? "With \"profile\": \"vm\" instead of your current timings, such a stall causes no failover."
-                        : "To tolerate such a stall, you need a longer ping_timeout.");
+                        : "To avoid a failover after such a stall, you need a longer ping_timeout.");
+    }
+
+    /** A failover ends before anybody knows whether the connections will outlive the stall. */
+    private static String connectionsAdvice(ServerId self, SystemSpec spec) {
+        return spec.lingers()
+                ? " If %s was back in time to keep its open connections, `flip events` says that it finishes them."
+                        .formatted(self)
+                : "";
     }
 
     private static String successorAdvice(SystemSpec spec) {

@@ -38,7 +38,21 @@ class FailoverTrackerTest {
 
         cluster.runFor(20);
 
-        assertThat(owner.failovers.firstEntry().getValue().advice()).contains("a had stalled for", advice);
+        assertThat(owner.failovers.firstEntry().getValue().advice())
+                .contains("a had stalled for", advice)
+                .doesNotContain("connections");
+    }
+
+    @Test
+    void aServerThatHasPausedWithLingerSaysWhereToSeeWhatBecameOfItsConnections() {
+        TrackedCluster lingering = TrackedCluster.lingering();
+        TrackedCluster.Server paused = lingering.server("a");
+        paused.pausedUntil = lingering.now().plus(Duration.ofSeconds(3));
+
+        lingering.runFor(20);
+
+        assertThat(paused.failovers.firstEntry().getValue().advice())
+                .contains("a had stalled for", "back in time to keep its open connections, `flip events` says");
     }
 
     @ParameterizedTest

@@ -107,6 +107,19 @@ public final class TrackedCluster {
         return new TrackedCluster(withWitness, 1, "");
     }
 
+    /** Forms a cluster with one address, whose system has {@code linger}. */
+    static TrackedCluster lingering() {
+        String keys = """
+                "driver": "ip_driver", "config": {"interface": "eth0"}, "kernel_lease": true, "linger": "2 min"
+                """;
+        return new TrackedCluster(
+                CONFIGURATION
+                        .replace("\"alive\": \"alive\", \"down\": \"down\"", keys)
+                        .replace("DATA", "[\"10.0.0.50\"]"),
+                1,
+                "");
+    }
+
     /** Forms a cluster whose datum is held by the driver {@code my_driver}, which has the last will of a. */
     static TrackedCluster driven() {
         TrackedCluster cluster = new TrackedCluster(
