@@ -42,6 +42,7 @@ final class MemberIdentity {
     private ReleaseProgress releaseProgress = ReleaseProgress.NONE;
     private OverdueGroups overdueGroups = OverdueGroups.NONE;
     private AgentVersion version = AgentVersion.UNKNOWN;
+    private boolean lackedDataInFormerView;
     private boolean silentSinceLastWill;
     private Moment reachedAt = Moment.NEVER;
     private Moment activeReachedAt = Moment.NEVER;
@@ -127,6 +128,9 @@ final class MemberIdentity {
         incarnation = new Incarnation(identity(), header.incarnation());
         clusterId = header.clusterId();
         generation = header.generation();
+        if (header.epoch() != epoch) {
+            lackedDataInFormerView = flags.contains(Header.Flag.DATA_MISSING);
+        }
         epoch = header.epoch();
         settled = header.incarnation() == 0 ? MemberStatus.NOT_SETTLED : header.settled();
         configVersion = header.configVersion();
@@ -229,6 +233,10 @@ final class MemberIdentity {
 
     ImmutableSet<Header.Flag> flags() {
         return flags;
+    }
+
+    boolean lackedDataInFormerView() {
+        return lackedDataInFormerView;
     }
 
     /** Returns whether the member has been silent since its last will. Then no round waits for its vote. */

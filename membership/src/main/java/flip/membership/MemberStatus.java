@@ -26,6 +26,7 @@ import java.time.Duration;
  * @param inOtherCluster whether the member is reached, and has a lease of another cluster
  * @param releaseProgress what that incarnation has released for a later epoch than {@code settled}
  * @param overdueGroups what the server should hold, and has lacked for some time
+ * @param lackedDataInFormerView whether it still lacked data when it last spoke of a view before {@code epoch}
  * @param silentSinceLastWill whether its last message came from its driver, so that its agent is dead or hangs
  * @param version software that the member stated last
  */
@@ -43,6 +44,7 @@ public record MemberStatus(
         boolean inOtherCluster,
         ReleaseProgress releaseProgress,
         OverdueGroups overdueGroups,
+        boolean lackedDataInFormerView,
         boolean silentSinceLastWill,
         AgentVersion version) {
     /** Stands for "has settled no epoch yet". It is lower than every epoch. */

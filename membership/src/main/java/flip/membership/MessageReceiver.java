@@ -327,6 +327,7 @@ final class MessageReceiver {
                             isInOtherCluster(now, member),
                             memberIdentity.releaseProgress(),
                             memberIdentity.overdueGroups(),
+                            memberIdentity.lackedDataInFormerView(),
                             memberIdentity.isSilentSinceLastWill(),
                             memberIdentity.version()));
         }

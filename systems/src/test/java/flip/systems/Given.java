@@ -302,6 +302,7 @@ public final class Given {
                 ReleaseProgress.NONE,
                 OverdueGroups.NONE,
                 false,
+                false,
                 AgentVersion.UNKNOWN);
     }
 

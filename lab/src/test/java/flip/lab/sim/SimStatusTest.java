@@ -1,6 +1,7 @@
 package flip.lab.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import com.google.common.collect.ImmutableList;
 import flip.lab.check.Hold;
@@ -185,6 +186,53 @@ class SimStatusTest {
         assertThat(stage.verdict()).isEqualTo(Verdict.CRITICAL);
     }
 
+    /** The clock of a sleeping machine stands still, so a downtime that includes the sleep is longer than it seems. */
+    @Test
+    void aDowntimeThatIncludesASleepIsNoUpperBound() {
+        SimConfig plain = SimFixture.simConfig(3, 2, TIMING, "x");
+        SystemSpec first = plain.systems().get(0);
+        // With the policy "stop", the sleep would cost the address, which begins a downtime of its own.
+        SystemSpec frozen =
+                SimFixture.system(SYSTEM, SystemSpec.NoQuorumPolicy.FREEZE, first.servers(), first.groups());
+        for (int beforeSleep = 0; beforeSleep <= 3000; beforeSleep += 200) {
+            Stage stage = new Stage(plain.with(ImmutableList.of(frozen)));
+            stage.killService(stage.a);
+            stage.sim.run(beforeSleep);
+
+            stage.a.sleep(Sleep.PAUSED, true);
+            stage.sim.run(700);
+            stage.a.resume();
+
+            assertThatNoException().as("I28").isThrownBy(() -> stage.sim.run(20_000));
+            assertThat(stage.b.node().orElseThrow().plan().ours()).hasSize(1);
+        }
+    }
+
+    /** An owner that already acts on the next view lacks nothing, because that view has taken the address from it. */
+    @Test
+    void aServerThatIsOneViewBehindDoesNotTakeABrokenAddressForServed() {
+        Stage stage = new Stage(SimFixture.simConfig(3, 3, TIMING, "x", "y"));
+        new RestlessFaults(stage.cluster, stage.monitor, stage.cluster.hosts())
+                .breakAliveEverywhere(new DatumName(SYSTEM, "x"));
+        int lagging = 0;
+
+        for (int millis = 0; millis < 200_000; millis++) {
+            stage.sim.run(1);
+            if (stage.cluster.hosts().stream()
+                            .map(it -> it.node().orElseThrow().view().epoch())
+                            .distinct()
+                            .count()
+                    > 1) {
+                lagging++;
+                assertThat(stage.cluster.hosts())
+                        .allMatch(
+                                it -> stage.monitor.diagnosis(it).orElseThrow().verdict() == Verdict.CRITICAL);
+            }
+        }
+
+        assertThat(lagging).isPositive();
+    }
+
     @Test
     void disablingABrokenAddressEndsItsRetriesAndItsAlarmUntilItIsEnabled() {
         Stage stage = new Stage(SimFixture.simConfig(3, 3, TIMING, "x", "y"));
@@ -330,20 +378,47 @@ class SimStatusTest {
         assertThat(deadService.senders()).containsExactly("b", "a");
     }
 
-    @Test
-    void aStopThatFinishesConnectionsForMinutesSendsNoMail() {
-        SimConfig driven =
-                SimFixture.driven(SimFixture.simConfig(2, 2, TIMING, "x")).witnessedBy(SimWitness.STORE);
+    /** The owner a has {@code linger}, and connections that never end. */
+    private static Stage withLinger(SimConfig plain) {
+        SimConfig driven = SimFixture.driven(plain);
         SystemSpec spec = driven.systems().get(0);
         Stage stage = new Stage(
                 driven.with(ImmutableList.of(spec.with(spec.supervision().withLinger(Duration.ofMinutes(2))))));
         stage.a.connections().makeEndless();
+        return stage;
+    }
+
+    @Test
+    void aServerThatFinishesItsConnectionsBeforeItStopsIsNoSpareVoter() {
+        Stage stage = withLinger(SimFixture.simConfig(3, 3, TIMING, "10.0.0.50"));
+        assertThat(stage.monitor.diagnosis(stage.b).orElseThrow().failuresTolerated())
+                .isOne();
+
+        stage.then(10, it -> it.a.deliver(new Event.Leave()));
+
+        assertThat(stage.a.isRunning()).isTrue();
+        assertThat(stage.monitor.diagnosis(stage.b).orElseThrow().failuresTolerated())
+                .isZero();
+    }
+
+    @Test
+    void aStopThatFinishesConnectionsForMinutesSendsNoMail() {
+        Stage stage = withLinger(SimFixture.simConfig(2, 2, TIMING, "x").witnessedBy(SimWitness.STORE));
 
         stage.then(100, it -> it.a.deliver(new Event.Leave()));
 
         assertThat(stage.a.isRunning()).isTrue();
         assertThat(stage.verdict()).isEqualTo(Verdict.DEGRADED);
         assertThat(stage.then(60, it -> {}).mails()).isEmpty();
+    }
+
+    @Test
+    void withLingerAFailoverIsMailedOnceItsOldConnectionsAreDecided() {
+        Stage stage = withLinger(SimFixture.simConfig(3, 2, TIMING, "10.0.0.50"));
+
+        assertThat(stage.then(5, it -> it.a.crash()).mails()).isEmpty();
+
+        assertThat(stage.then(4, it -> {}).senders()).containsExactly("b");
     }
 
     @Test

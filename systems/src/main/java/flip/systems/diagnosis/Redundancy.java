@@ -31,7 +31,9 @@ final class Redundancy {
             return 0; // An owner still runs on its old settings, and a successor would get the new ones, which may
             // fail.
         }
+        // With linger, a server that is leaving may go on voting for minutes, but may be gone at any moment.
         long voters = status.servers().entrySet().stream()
+                .filter(it -> !it.getValue().isUp() || status.view().isAvailable(it.getKey()))
                 .filter(it -> status.view().voters().contains(it.getKey())
                         && it.getValue().canVote())
                 .count();

@@ -143,6 +143,9 @@ public final class FailoverTracker {
     /** Latest moment at which a server has got the casting vote. */
     private Moment witnessDecidedAt = Moment.NEVER;
 
+    /** Latest moment at which this host may have slept, for a time that its clock does not show. */
+    private Moment clockJumpedAt = Moment.NEVER;
+
     /** Length and end of the last pause of this process that may have cost it its lease. */
     private Duration pauseLength = Duration.ZERO;
 
@@ -192,6 +195,7 @@ public final class FailoverTracker {
                 quorum.lost(now);
                 reportReleases();
             } else if (notice instanceof Notice.Generic told && told.code() == Notice.Code.CLOCK_JUMPED) {
+                clockJumpedAt = now;
                 evidence.invalidate(now);
                 open.values().forEach(it -> it.lastHeld = Optional.empty());
             } else if (notice instanceof Notice.Generic told && told.code() == Notice.Code.WITNESS_DECIDED) {
@@ -539,7 +543,8 @@ public final class FailoverTracker {
                 // If the check was failing even before this server got the data, an earlier failover has counted that
                 // time.
                 lastServed = node.lastServed(spec.name())
-                        .map(it -> Moment.later(it, acquiringSince.getOrDefault(spec.name(), it)));
+                        .map(it -> Moment.later(it, acquiringSince.getOrDefault(spec.name(), it)))
+                        .filter(it -> !it.isBefore(clockJumpedAt));
                 lastServed.ifPresent(at -> broadcast(now, new Message.LastServed(spec.name(), now.since(at))));
             } else if (cause == MoveCause.SERVER_DOWN) {
                 markSilence(now);

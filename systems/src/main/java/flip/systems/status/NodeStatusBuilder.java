@@ -214,6 +214,7 @@ public final class NodeStatusBuilder {
                 ReleaseProgress.NONE,
                 OverdueGroups.NONE,
                 false,
+                false,
                 AgentVersion.UNKNOWN);
     }
 

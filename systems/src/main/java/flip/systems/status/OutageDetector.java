@@ -171,6 +171,9 @@ final class OutageDetector {
                 || (!member.leased() && placed.spec().policy() == SystemSpec.NoQuorumPolicy.STOP)) {
             return false;
         }
+        if (member.epoch() > plan.epoch() && member.lackedDataInFormerView()) {
+            return false; // It may lack nothing now only because a view that has not arrived here took the group away.
+        }
         if (!member.flags().contains(Header.Flag.DATA_MISSING)) {
             return true;
         }
