@@ -67,13 +67,7 @@ class OldKernelTest {
     /** One test for many things, because the machine takes long to boot. */
     @Test
     void flipWorksOnLinux510() throws IOException {
-        ClusterFile file = fixture.cluster(
-                        List.of("flip", "flip1", "flip2"),
-                        ADDRESSES,
-                        PERIOD,
-                        hosts -> ClusterFile.documented(hosts, TIMINGS))
-                .driver("ip_driver")
-                .with(ClusterFile.SYSTEM, """
+        ClusterFile file = threeServers().with(ClusterFile.SYSTEM, """
                         {'kernel_lease': true, 'no_quorum_policy': 'stop',
                          'data': [{'id': '%s', 'prefer': 'flip1'},
                                   {'id': '%s', 'prefer': 'flip1', 'config': {'mac': '%s'}}]}
@@ -132,6 +126,41 @@ class OldKernelTest {
             }
         }
         fixture.awaitLogLine(Pattern.compile("because the last one has ended"), "flip");
+    }
+
+    /** The machine's clock stands still in a pause, so it wakes up with a kernel lease that has not expired. */
+    @Test
+    void aPausedOwnerAnswersBesideItsSuccessorForLessThanItsLease() throws IOException {
+        ClusterFile file = threeServers().with(ClusterFile.SYSTEM, """
+                        {'kernel_lease': true, 'no_quorum_policy': 'stop', 'linger': '1 min', 'timeout': '1 min',
+                         'data': [{'id': '%s', 'prefer': 'flip1'}, {'id': '%s', 'prefer': 'flip1'}]}
+                        """.formatted(FIRST, SECOND));
+        try (DirectProber prober = DirectProber.open(fixture.lab().hosts(), List.of(FIRST), PERIOD.dividedBy(10))) {
+            VirtualMachine machine = VirtualMachine.boot(fixture.lab().hosts(), fixture.host("flip1"), KERNEL);
+            machine.run("mkdir /sys/fs/cgroup/flip");
+            theMachineGetsTheAddresses(machine, file);
+
+            long resumed = machine.pauseDuring(() -> {
+                fixture.awaitAnswer(FIRST, "flip");
+                move("drain", "flip1"); // Otherwise the address would come straight back.
+            });
+
+            await().atMost(VirtualMachine.TIMEOUT)
+                    .pollInterval(Duration.ofSeconds(2))
+                    .until(() -> !machine.run("ip address show eth0").contains(FIRST + "/"));
+            Duration together = prober.serving().onSeveral(FIRST, resumed, System.nanoTime());
+            System.out.println("after the pause, both servers answered for " + together.toMillis() + " ms");
+            assertThat(together).isLessThan(TIMINGS.pingTimeout());
+        }
+    }
+
+    private ClusterFile threeServers() {
+        return fixture.cluster(
+                        List.of("flip", "flip1", "flip2"),
+                        ADDRESSES,
+                        PERIOD,
+                        hosts -> ClusterFile.documented(hosts, TIMINGS))
+                .driver("ip_driver");
     }
 
     /** The emulated server may be too slow for the command's wait, which is no failure of the move. */
