@@ -21,9 +21,7 @@ import picocli.CommandLine.ParameterException;
         usageHelpWidth = 100,
         description = {
             "Measures flip and keepalived by turns on network namespaces. Needs root.",
-            "Writes each part to the page at once, and leaves the other parts as they are.",
-            "With crash and planned, it also draws the README's chart, docs/images/failover.svg.",
-            "If the page is not the one in docs, the chart is failover.svg beside the page."
+            "Writes each part to the page at once, and leaves the other parts as they are."
         },
         footer = "Exit codes: 0 all measured, 1 a failure, 2 wrong usage or no means to measure.")
 final class BenchOptions {
@@ -129,14 +127,6 @@ final class BenchOptions {
                 runs.isPresent() || idleSeconds.isPresent() || settleSeconds.isPresent() || !contenders.isEmpty();
         String page = isTrial ? "lab/target/benchmarks.md" : DOCS_PAGE;
         return out.orElseGet(() -> Repository.root().resolve(page));
-    }
-
-    /** Returns the chart to write. It goes to the documents only if the page does. */
-    Path chart() {
-        Path root = Repository.root().toAbsolutePath().normalize();
-        return out().toAbsolutePath().normalize().equals(root.resolve(DOCS_PAGE))
-                ? root.resolve("docs/images/failover.svg")
-                : out().resolveSibling("failover.svg");
     }
 
     boolean wants(Benchmark part) {

@@ -1,19 +1,14 @@
 package flip.lab.bench;
 
-import flip.lab.e2e.Command;
 import flip.lab.e2e.Hosts;
 import flip.lab.e2e.Laboratory;
-import flip.lab.e2e.Repository;
 import flip.lab.measure.Contender;
 import flip.lab.measure.Keepalived;
 import flip.lab.measure.Page;
-import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.time.LocalDate;
 import java.time.ZoneId;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -33,7 +28,7 @@ public final class Failover {
 
             - flip runs on three servers with the settings that `flip init` writes: the driver, a kernel lease, and
               `"no_quorum_policy": "stop"`. Its timings are `gossip_interval`/`ping_timeout`/`guard` in milliseconds.
-            - `mature` is 0. With the usual 5 s, a server that starts gets its data 5 s later.
+            - `mature` is 0, except behind HAProxy. With the usual 5 s, a server that starts gets its data 5 s later.
             - keepalived is Debian's, on two servers, with VRRP 3 and priorities 150 and 100.
             - The last two columns divide the median and the worst of flip by those of keepalived. Below 1, flip is better.
               250/1000/375, the default, is compared with `advert_int 1`, and 100/150/50 with `advert_int 0.1`.
@@ -61,7 +56,6 @@ public final class Failover {
     private final PrintStream out;
     private final PrintStream progress;
     private final SplittableRandom random;
-    private final List<Samples> measured = new ArrayList<>();
     private boolean failed;
 
     private Failover(BenchOptions options, PrintStream out, PrintStream progress, long seed) {
@@ -71,11 +65,11 @@ public final class Failover {
         this.random = new SplittableRandom(seed);
     }
 
-    public static void main(String[] words) throws IOException {
+    public static void main(String[] words) {
         System.exit(run(words, System.out, System.err));
     }
 
-    private static int run(String[] words, PrintStream out, PrintStream progress) throws IOException {
+    private static int run(String[] words, PrintStream out, PrintStream progress) {
         BenchOptions options;
         try {
             options = BenchOptions.read(words);
@@ -98,10 +92,7 @@ public final class Failover {
         return new Failover(options, out, progress, seed).measureAll();
     }
 
-    private int measureAll() throws IOException {
-        // Ask first: once the page is written, the version calls a clean checkout dirty.
-        String version =
-                Command.run(Repository.launcher().toString(), "--version").strip();
+    private int measureAll() {
         List<Benchmark> parts = parts();
         Page page = new Page(options.out(), INTRODUCTION, SECTIONS);
         for (Benchmark part : parts) {
@@ -109,25 +100,7 @@ public final class Failover {
                 measure(part, contenderSpecs(part), page);
             }
         }
-        drawChart(version);
         return failed ? 1 : 0;
-    }
-
-    private void drawChart(String version) throws IOException {
-        Optional<FailoverChart> chart = FailoverChart.of(measured);
-        if (chart.isEmpty()) {
-            progress.println("no chart is drawn: it needs all runs of crash and planned, with all contenders");
-            return;
-        }
-        List<String> setup = List.of(
-                "%s on three servers, and keepalived %s on two.".formatted(version, Keepalived.version()),
-                "Measured %s in network namespaces on %d cores. Each fault hits a cluster that has stood for %d s."
-                        .formatted(
-                                LocalDate.now(ZoneId.systemDefault()),
-                                Runtime.getRuntime().availableProcessors(),
-                                options.settleTime().toSeconds()));
-        Files.writeString(options.chart(), chart.get().draw(setup));
-        progress.println("the chart is written to " + options.chart());
     }
 
     private void measure(Benchmark part, List<ContenderSpec> contenderSpecs, Page page) {
@@ -144,7 +117,6 @@ public final class Failover {
             progress.println("nothing was measured of " + part.name());
             return;
         }
-        measured.addAll(section.table().rows());
         LocalDate today = LocalDate.now(ZoneId.systemDefault());
         String text = section.markdown(today, Runtime.getRuntime().availableProcessors());
         page.replace(part.name(), text);

@@ -8,7 +8,7 @@ import java.util.List;
 
 /** Measures a planned move: the owner's program is asked to end. */
 record PlannedMoveBenchmark(int runs) implements Benchmark {
-    static final String SILENCE = "planned move: longest silence";
+    private static final String SILENCE = "planned move: longest silence";
 
     @Override
     public String name() {

@@ -1,5 +1,5 @@
 /**
- * Benchmarks of flip and keepalived, written as tables and a chart.
+ * Benchmarks of flip and keepalived, written as tables.
  *
  * <p>May use the core, {@code measure} and {@code e2e}.
  */

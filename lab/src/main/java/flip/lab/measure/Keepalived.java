@@ -1,6 +1,5 @@
 package flip.lab.measure;
 
-import flip.lab.e2e.Command;
 import flip.lab.e2e.Daemon;
 import flip.lab.e2e.Footprint;
 import flip.lab.e2e.Host;
@@ -48,12 +47,6 @@ public final class Keepalived implements Contender {
         return Files.isExecutable(Path.of("/usr/sbin/keepalived"))
                 ? Optional.empty()
                 : Optional.of("apt-get install keepalived");
-    }
-
-    /** Installed version, such as {@code v2.2.7}. */
-    public static String version() {
-        // The output begins with "Keepalived v2.2.7 (01/16,2022)".
-        return Command.run("/usr/sbin/keepalived", "--version").split("\\s+", 3)[1];
     }
 
     /** Has both hosts track nginx, the gateway and the interface of the addresses. VRRP then runs on eth1. */

@@ -35,18 +35,6 @@ class BenchOptionsTest {
         BenchOptions options = BenchOptions.read(words.split(" ", -1));
 
         assertThat(options.out()).endsWithRaw(Path.of("target/benchmarks.md"));
-        assertThat(options.chart()).endsWithRaw(Path.of("target/failover.svg"));
-    }
-
-    @Test
-    void theChartGoesToTheDocsWithThePage() {
-        Path page = Path.of("")
-                .toAbsolutePath()
-                .relativize(BenchOptions.read().out().toAbsolutePath());
-
-        BenchOptions options = BenchOptions.read("--runs", "5", "--out", page.toString());
-
-        assertThat(options.chart()).endsWithRaw(Path.of("docs/images/failover.svg"));
     }
 
     @Test

@@ -17,7 +17,7 @@ import java.util.function.Function;
 
 /**
  * The faults that people ask about, one after the other: a server without power, a server that is cut off, and all
- * servers cut off. Each has to end as README.md says.
+ * servers cut off. Each has to end as docs/background/how-flip-works.md says.
  */
 final class DemoScenario {
     private static final SortedMap<String, List<String>> ALL_UP = holdings(Map.of(
@@ -86,7 +86,7 @@ final class DemoScenario {
         await(FAILOVER_TIMEOUT, this::whyNotAllUp);
 
         out.println();
-        out.println(textColors.good("All went as README.md says."));
+        out.println(textColors.good("All went as it should."));
         out.flush();
     }
 
