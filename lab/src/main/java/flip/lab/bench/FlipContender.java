@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -55,10 +56,10 @@ final class FlipContender implements Contender {
     }
 
     FlipContender(Laboratory lab, Timings timings, String name, Path checkout, boolean hasDriver, ThirdVote third) {
-        this(lab, timings, name, checkout, hasDriver, third, Map.of());
+        this(lab, timings, name, checkout, hasDriver, third, file -> {});
     }
 
-    /** Gives the system of the addresses these further settings. */
+    /** Lets {@code edit} make further changes to the configuration. */
     FlipContender(
             Laboratory lab,
             Timings timings,
@@ -66,7 +67,7 @@ final class FlipContender implements Contender {
             Path checkout,
             boolean hasDriver,
             ThirdVote third,
-            Map<String, String> settings) {
+            Consumer<ClusterFile> edit) {
         ClusterFile file = ClusterFile.documented(lab.hosts(), timings).policy("stop");
         if (third != ThirdVote.ARBITER) {
             file.json().getAsJsonObject("servers").remove(THIRD_HOST);
@@ -78,7 +79,7 @@ final class FlipContender implements Contender {
         if (hasDriver) {
             file.driver("ip_driver").system(ClusterFile.SYSTEM).addProperty("kernel_lease", true);
         }
-        settings.forEach(file.system(ClusterFile.SYSTEM)::addProperty);
+        edit.accept(file);
         file.json()
                 .add(
                         "admin",

@@ -1,11 +1,13 @@
 package flip.lab.bench;
 
 import flip.lab.e2e.Agents;
+import flip.lab.e2e.Daemon;
 import flip.lab.e2e.Hosts;
 import flip.lab.e2e.Laboratory;
 import flip.lab.e2e.WebServers;
 import flip.lab.e2e.WebServers.Trouble;
 import flip.lab.measure.Contender;
+import flip.lab.measure.Contenders;
 import flip.lab.measure.Keepalived;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Command {@code bin/bench health}: how long a client waits when a service fails on a host that lives on. */
@@ -23,11 +26,12 @@ public final class Health {
         curl and ping, and `track_interface`.
 
         Each fault is the first of a cluster that has stood for 12 s, and comes at a random moment. The time runs from the fault
-        until a client with a warm neighbour cache has an answer from the other nginx.""";
+        until a client with a warm neighbour cache has an answer from the other nginx.
+        The processor time is the owner's, with that of its checks, during one minute after five without a fault.""";
 
     private static final String USAGE = """
         bin/bench health [RUNS]
-          measures five faults of a service, 5 times each, beside keepalived, and writes them to docs/internals/benchmarks.md
+          measures five faults of a service, 5 times each, and the cost of the checks, beside keepalived, and writes them to docs/internals/benchmarks.md
           needs root, and Debian's keepalived, nginx, curl and iputils-ping
         exit codes: 0 all measured, 1 something failed, 2 wrong usage or no means to measure
         """;
@@ -36,6 +40,11 @@ public final class Health {
 
     /** Long enough for the agents to finish their start, which would otherwise compete for the processors. */
     private static final Duration SETTLE_TIME = Duration.ofSeconds(12);
+
+    /** Long enough for Java to have compiled what an idle agent runs. */
+    private static final Duration WARM_UP_TIME = Duration.ofMinutes(5);
+
+    private static final Duration IDLE_WINDOW = Duration.ofMinutes(1);
 
     private Health() {}
 
@@ -54,6 +63,7 @@ public final class Health {
         for (Trouble trouble : Trouble.values()) {
             table.append(rows(trouble, words.length == 0 ? 5 : Integer.parseInt(words[0])));
         }
+        table.append(rows(measureIdle(true), measureIdle(false)));
         Scale.write("health", ABOUT, table.toString());
         System.exit(0);
     }
@@ -65,6 +75,10 @@ public final class Health {
             flip = flip.and(measure(trouble, true));
             peer = peer.and(measure(trouble, false));
         }
+        return rows(flip, peer);
+    }
+
+    private static String rows(Samples flip, Samples peer) {
         return flip.row(ratio(flip.median(), peer.median()), ratio(flip.highest(), peer.highest()))
                 + "\n"
                 + peer.row("", "")
@@ -76,6 +90,32 @@ public final class Health {
     }
 
     private static Samples measure(Trouble trouble, boolean isFlip) {
+        return withCluster(isFlip, cluster -> {
+            WebServers web = cluster.web();
+            BenchFixture.letPass(
+                    SETTLE_TIME.plusNanos(ThreadLocalRandom.current().nextLong(INTERVAL.toNanos())));
+            long before = web.awaitAnswer(Contender.OWNER);
+            web.cause(trouble, Contender.OWNER);
+            return Samples.millis(trouble.toString(), cluster.name(), web.awaitAnswer(Contender.SUCCESSOR) - before);
+        });
+    }
+
+    private static Samples measureIdle(boolean isFlip) {
+        return withCluster(isFlip, cluster -> {
+            BenchFixture.letPass(WARM_UP_TIME);
+            Duration before = Contenders.withChildren(cluster.owner()).processorTime();
+            BenchFixture.letPass(IDLE_WINDOW);
+            Duration used =
+                    Contenders.withChildren(cluster.owner()).processorTime().minus(before);
+            double percent = 100.0 * used.toMillis() / IDLE_WINDOW.toMillis();
+            return new Samples("none: processor time", cluster.name(), "% of a core", List.of(percent));
+        });
+    }
+
+    /** A cluster that serves, with the name of its program, and that program's process on the owner. */
+    private record RunningCluster(WebServers web, String name, Daemon owner) {}
+
+    private static Samples withCluster(boolean isFlip, Function<RunningCluster, Samples> measurement) {
         try (Laboratory lab =
                         Laboratory.open(List.of("flip", "flip1", "flip2"), List.of(WebServers.ADDRESS), INTERVAL);
                 Agents agents = Agents.of(lab, WebServers.file(lab.hosts(), INTERVAL));
@@ -87,12 +127,10 @@ public final class Health {
                 peer.hosts().forEach(peer::start);
             }
             web.awaitAnswer(Contender.OWNER);
-            BenchFixture.letPass(
-                    SETTLE_TIME.plusNanos(ThreadLocalRandom.current().nextLong(INTERVAL.toNanos())));
-            long before = web.awaitAnswer(Contender.OWNER);
-            web.cause(trouble, Contender.OWNER);
-            Samples figures = Samples.millis(
-                    trouble.toString(), isFlip ? "flip" : peer.name(), web.awaitAnswer(Contender.SUCCESSOR) - before);
+            Samples figures = measurement.apply(
+                    isFlip
+                            ? new RunningCluster(web, "flip", agents.agent(Contender.OWNER))
+                            : new RunningCluster(web, peer.name(), peer.running(Contender.OWNER)));
             System.err.println(figures.contender() + ": " + figures);
             return figures;
         }

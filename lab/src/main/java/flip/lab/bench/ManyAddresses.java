@@ -48,7 +48,7 @@ public final class ManyAddresses implements Callable<Integer> {
             Memory and processor are those of one idle server, %d s after the start. The commands that read run after the crash,
             and each time includes the start of the command. The web UI counts as painted when Chromium shows the first address.
 
-            With 5,000 addresses and the default timings, busy agents can miss their heartbeats and lose their leases, at least on two shared cores.
+            With 5,000 addresses, a start or a drain keeps both shared cores busy for seconds. An agent or its driver can then fall behind by a whole lease, and the addresses are down until it has recovered.
             Give such a cluster a longer `ping_timeout`, and try a drain before you rely on it.
 
             Each figure is a median, and the number of runs is %d.""";

@@ -1,5 +1,6 @@
 package flip.lab.bench;
 
+import flip.lab.e2e.ClusterFile;
 import flip.lab.e2e.Laboratory;
 import flip.lab.e2e.Proxies;
 import flip.lab.e2e.Repository;
@@ -46,13 +47,11 @@ abstract class ProxyBenchmark implements Benchmark {
                 FlipContender.PROGRAM,
                 name,
                 lab -> new FlipContender(
-                        lab,
-                        Timings.LAN,
-                        name,
-                        Repository.root(),
-                        true,
-                        FlipContender.ThirdVote.ARBITER,
-                        settings.apply(startProxies(lab))));
+                        lab, Timings.LAN, name, Repository.root(), true, FlipContender.ThirdVote.ARBITER, file -> {
+                            settings.apply(startProxies(lab)).forEach(file.system(ClusterFile.SYSTEM)::addProperty);
+                            // How soon a stalled server is back depends on this, so it must have its default.
+                            file.json().remove("mature");
+                        }));
     }
 
     private Proxies startProxies(Laboratory lab) {

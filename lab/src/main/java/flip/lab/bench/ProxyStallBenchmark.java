@@ -29,8 +29,7 @@ final class ProxyStallBenchmark extends ProxyBenchmark {
         return """
         Both servers run HAProxy. All processes of the owner stand still and its port is silent, as in the snapshot of a virtual machine.
         Every %d ms of that time, another open connection sends a request. Measured is the longest stall after which all of them are answered,
-        in %d tries that are spread evenly over a heartbeat, and in steps of %d ms. Here, longer is better.
-        With the usual `mature` in place of 0, flip needs a second longer to come back, so take that off its figure with `linger`.""".formatted(REQUEST_PERIOD.toMillis(), TRIES, STEP.toMillis());
+        in %d tries that are spread evenly over a heartbeat, and in steps of %d ms. Here, longer is better.""".formatted(REQUEST_PERIOD.toMillis(), TRIES, STEP.toMillis());
     }
 
     @Override

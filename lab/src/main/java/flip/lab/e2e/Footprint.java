@@ -5,19 +5,21 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 
 /** The memory that a process occupies now and the processor time that it has used so far. */
 public record Footprint(long residentBytes, Duration processorTime) {
     /** Linux tells processor time in hundredths of a second, on every machine. */
     private static final long TICK_MILLIS = 10;
 
-    /** Footprint of one process, without its children. */
+    /** Footprint of one process. Its time includes that of the children that have ended, such as health checks. */
     public static Footprint of(long process) {
         Path folder = Path.of("/proc", Long.toString(process));
         try {
             String stat = Files.readString(folder.resolve("stat"));
             String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
-            long ticks = Long.parseLong(fields[11]) + Long.parseLong(fields[12]);
+            long ticks =
+                    Arrays.stream(fields, 11, 15).mapToLong(Long::parseLong).sum(); // utime, stime, cutime, cstime
 
             return new Footprint(sumBytes(folder.resolve("status"), "VmRSS:"), Duration.ofMillis(ticks * TICK_MILLIS));
         } catch (IOException e) {

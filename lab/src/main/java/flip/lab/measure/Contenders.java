@@ -2,10 +2,12 @@ package flip.lab.measure;
 
 import flip.lab.e2e.Daemon;
 import flip.lab.e2e.Footprint;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Steps that all contenders share. */
 public final class Contenders {
@@ -32,8 +34,16 @@ public final class Contenders {
     public static Footprint withChildren(Daemon daemon) {
         return ProcessHandle.of(daemon.pid()).stream()
                 .flatMap(process -> process.descendants())
-                .map(child -> Footprint.of(child.pid()))
+                .flatMap(Contenders::footprintUnlessEnded)
                 .reduce(daemon.footprint(), Footprint::plus);
+    }
+
+    private static Stream<Footprint> footprintUnlessEnded(ProcessHandle process) {
+        try {
+            return Stream.of(Footprint.of(process.pid()));
+        } catch (UncheckedIOException e) {
+            return Stream.empty(); // A health check lives for only a few milliseconds.
+        }
     }
 
     public static String diagnostics(Map<String, Daemon> running) {
