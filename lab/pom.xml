@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.flip</groupId>
     <artifactId>flip-parent</artifactId>
-    <version>1.1.0</version>
+    <version>2.0.0</version>
   </parent>
   <artifactId>flip-lab</artifactId>
   <name>flip lab</name>

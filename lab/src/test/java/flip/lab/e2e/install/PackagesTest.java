@@ -1,9 +1,11 @@
 package flip.lab.e2e.install;
 
 import static flip.lab.e2e.fixture.Packages.NEXT_VERSION;
+import static flip.lab.e2e.fixture.Packages.PREVIOUS_VERSION;
 import static flip.lab.e2e.fixture.Packages.VERSION;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonParser;
 import flip.lab.e2e.Command;
 import flip.lab.e2e.Repository;
 import flip.lab.e2e.fixture.Guide;
@@ -29,10 +31,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("long")
 @NeedsNamespaces
 class PackagesTest {
-    private static final String PREVIOUS_RELEASE = "1.0.0";
     private static final String FOLDER = "/run/example";
     private static final String SCP = "#!/bin/sh\nmkdir -p \"/run/scp/$3\" && cp \"$1\" \"$2\" \"/run/scp/$3\"";
     private static final String AGENT = "systemctl show --value -p MainPID flip";
+    private static final String SPARE_CHECK = "flip plan --down \"$(hostname)\" --check";
     private static final String HAS_ADDRESS = "ip -o address | grep 10.0.0.50";
 
     /** Lists what has flip in its name, but for the files of this test. */
@@ -89,6 +91,49 @@ class PackagesTest {
         web1.run("systemctl kill --signal=KILL flip"); // A crash leaves more than a stop.
         remove(".deb");
         assertThat(web1.run("nft list tables")).isEmpty();
+    }
+
+    @Test
+    void aPairOfThePreviousReleaseIsUpgradedAndTakenBackWithItsHistory() throws IOException {
+        Path previous = Packages.previousDeb();
+        for (SystemdHost host : servers) {
+            host.run("mkdir " + FOLDER);
+            Command.run("cp", previous.toString(), Packages.deb().toString(), rootOf(host) + FOLDER);
+        }
+        Guide install = guide("start/install.md").replace(VERSION, PREVIOUS_VERSION);
+        install.follow("Install the .deb");
+        startCluster(install);
+        web1.run("flip data add 10.0.0.51; flip drain web1; flip undrain web1; flip wait --healthy");
+        String configuration = web1.run("flip config");
+        Guide upgrade = guide("guides/upgrade.md").replace(SPARE_CHECK, "flip status | grep 'tolerates [1-9]'");
+        List<String> eventsBefore = events(web1);
+
+        upgrade.follow("Upgrade the .deb");
+
+        assertAllRun(VERSION);
+        assertThat(web1.run("flip config")).isEqualTo(configuration);
+        assertThat(events(web1)).startsWith(eventsBefore.toArray(String[]::new));
+        web1.run("flip wait --healthy; " + SPARE_CHECK);
+        List<String> eventsAfter = events(web1);
+
+        upgrade.follow("Go back");
+
+        assertAllRun(PREVIOUS_VERSION);
+        assertThat(web1.run("flip config")).isEqualTo(configuration);
+        assertThat(events(web1)).startsWith(eventsAfter.toArray(String[]::new));
+        web1.run("flip wait --healthy");
+        assertThat(web1.run("ip -o address") + web2.run("ip -o address"))
+                .containsOnlyOnce("10.0.0.50")
+                .containsOnlyOnce("10.0.0.51");
+    }
+
+    /** Returns the time and the code of each event in the journal. */
+    private static List<String> events(SystemdHost host) {
+        return host.run("flip events --json --since 1h")
+                .lines()
+                .map(line -> JsonParser.parseString(line).getAsJsonObject())
+                .map(event -> event.get("time") + " " + event.get("code"))
+                .toList();
     }
 
     @Test
@@ -218,11 +263,15 @@ class PackagesTest {
                         .lines())
                 .containsExactlyInAnyOrder("inactive", "disabled");
 
+        startCluster(guide);
+        assertAllRun(VERSION);
+    }
+
+    private void startCluster(Guide guide) {
         guide.follow("Write the configuration");
         Command.run("cp", "-r", rootOf(web1) + "/run/scp/root@10.0.0.2:/etc", rootOf(web2) + "/");
         guide.follow("Start the cluster");
         web1.awaitSuccess(HAS_ADDRESS);
-        assertAllRun(VERSION);
     }
 
     private void upgrade(String format) throws IOException {
@@ -273,7 +322,7 @@ class PackagesTest {
         return guide("guides/upgrade.md")
                 .replace(VERSION + "-linux", NEXT_VERSION + "-linux")
                 .replace(VERSION, NEXT_VERSION.replace('-', '~'))
-                .replace(PREVIOUS_RELEASE, VERSION);
+                .replace(PREVIOUS_VERSION, VERSION);
     }
 
     private Guide guide(String page) throws IOException {
