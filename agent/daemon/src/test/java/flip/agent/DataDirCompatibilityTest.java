@@ -13,29 +13,18 @@ import flip.agent.api.StatusReport;
 import flip.agent.compatibility.JsonFacts;
 import flip.agent.compatibility.Release;
 import flip.agent.config.AgreedSpecReader;
-import flip.agent.config.LocalIdSource;
-import flip.agent.config.ReadResult;
-import flip.agent.control.file.StartSettings;
 import flip.agent.disk.AgentPaths;
 import flip.agent.disk.StateFile;
 import flip.agent.disk.StateFileContent;
-import flip.agent.http.Exchange;
-import flip.agent.net.FreePort;
-import flip.agent.os.Threads;
 import flip.agent.telemetry.EventJournal;
 import flip.membership.protocol.ServerId;
 import flip.membership.wire.Wire;
 import java.io.IOException;
-import java.net.UnixDomainSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,8 +33,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The data_dir that a real agent of a release has left is still understood. */
 class DataDirCompatibilityTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
-
     @TempDir
     private Path folder;
 
@@ -57,25 +44,15 @@ class DataDirCompatibilityTest {
     @MethodSource("releases")
     void anAgentStartsFromItAndKnowsTheSame(Release release) throws IOException {
         copy(release);
-        Path file = configuration(release);
-        ReadResult read = StartSettings.read(file, new LocalIdSource.Named("web1"));
-        assertThat(read).as(read.report()).isInstanceOf(ReadResult.Accepted.class);
-        Agent agent = new Agent(file, ((ReadResult.Accepted) read).settings(), Object::toString);
+        try (FrozenAgent agent =
+                new FrozenAgent(folder, "web1", release.text("data_dir.json"), "not the key that data_dir has")) {
+            agent.awaitApi();
 
-        CompletableFuture<Integer> running = Threads.supplyAsync(agent::run);
-        try {
-            await().atMost(TIMEOUT)
-                    .ignoreExceptionsInstanceOf(IOException.class)
-                    .until(() -> get("/v1/tokens").contains("admin"));
-
-            await().atMost(TIMEOUT).untilAsserted(() -> release.assertKept("data_dir.list", knowledge()));
-            JsonFacts.assertIncludes(get("/v1/tokens"), release.text("api/tokens.json"));
-            assertJournal(release, "events");
-            assertJournal(release, "failovers");
-        } finally {
-            agent.leave();
-            agent.leave(); // It has no quorum to hand over to.
-            running.join();
+            await().atMost(FrozenAgent.TIMEOUT)
+                    .untilAsserted(() -> release.assertKept("data_dir.list", knowledge(agent)));
+            JsonFacts.assertIncludes(agent.get("/v1/tokens"), release.text("api/tokens.json"));
+            assertJournal(agent, release, "events");
+            assertJournal(agent, release, "failovers");
         }
     }
 
@@ -143,8 +120,8 @@ class DataDirCompatibilityTest {
         }
     }
 
-    private List<String> knowledge() throws IOException {
-        StatusReport status = StatusReport.fromJson(get("/v1/status"));
+    private static List<String> knowledge(FrozenAgent agent) throws IOException {
+        StatusReport status = agent.status();
         List<String> facts = new ArrayList<>();
         facts.add("cluster " + List.of(status.clusterId(), status.generation(), status.epoch()));
         status.servers().forEach((id, it) -> facts.add("server " + id + " is " + it.state()));
@@ -161,18 +138,18 @@ class DataDirCompatibilityTest {
         if (status.warnings().stream().noneMatch(it -> it.fields().containsKey("duration_ms"))) {
             facts.add("no release is slow");
         }
-        ApiJson.read(get("/v1/keys"), KeyReport.class)
+        ApiJson.read(agent.get("/v1/keys"), KeyReport.class)
                 .keys()
                 .forEach(it -> facts.add("key " + it.id() + " is used by " + it.usedBy()));
         return facts;
     }
 
     /** The answer has the last line of each id. */
-    private void assertJournal(Release release, String name) throws IOException {
+    private static void assertJournal(FrozenAgent agent, Release release, String name) throws IOException {
         JsonObject frozen = new JsonObject();
         JsonObject served = new JsonObject();
         release.lines("data_dir/" + name).forEach(line -> addById(frozen, JsonParser.parseString(line)));
-        JsonParser.parseString(get("/v1/" + name)).getAsJsonArray().forEach(it -> addById(served, it));
+        JsonParser.parseString(agent.get("/v1/" + name)).getAsJsonArray().forEach(it -> addById(served, it));
 
         // A new agent ends the failovers that the former one has left open.
         frozen.entrySet().removeIf(it -> it.getValue().getAsJsonObject().get("ended_at") instanceof JsonNull);
@@ -185,41 +162,7 @@ class DataDirCompatibilityTest {
         all.add(record.getAsJsonObject().get("id").getAsString(), record);
     }
 
-    private String get(String target) throws IOException {
-        return Exchange.send(UnixDomainSocketAddress.of(folder.resolve("s")), "GET " + target, "")
-                .body();
-    }
-
-    /** Copies the files, with the modes that git does not keep. */
     private Path copy(Release release) throws IOException {
-        Path dataDir = Files.createDirectory(
-                folder.resolve("data"),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        try (Stream<Path> files = Files.list(release.path("data_dir"))) {
-            for (Path file : files.toList()) {
-                Files.setPosixFilePermissions(
-                        Files.copy(file, dataDir.resolve(file.getFileName())),
-                        PosixFilePermissions.fromString("rw-------"));
-            }
-        }
-        return dataDir;
-    }
-
-    /** Writes the file that the agent had, with places of this test. */
-    private Path configuration(Release release) throws IOException {
-        for (String script : List.of("up", "down")) {
-            assertThat(Files.writeString(folder.resolve(script), "#!/bin/sh\n")
-                            .toFile()
-                            .setExecutable(true))
-                    .isTrue();
-        }
-        JsonObject file = JsonParser.parseString(release.text("data_dir.json")).getAsJsonObject();
-        Random random = new Random();
-        String own = """
-                {"key": "not the key that data_dir has", "data_dir": "data", "scripts_dir": ".",
-                 "admin": {"socket": "s", "http": {"port": %d}}, "elections": {"socket": "e"}, "bind": "127.63.%d.%d"}
-                """.formatted(FreePort.onLoopback(), random.nextInt(256), random.nextInt(1, 255));
-        file.asMap().putAll(JsonParser.parseString(own).getAsJsonObject().asMap());
-        return Files.writeString(folder.resolve("flip.json"), file.toString());
+        return FrozenAgent.copy(release.path("data_dir"), folder.resolve("data"));
     }
 }
