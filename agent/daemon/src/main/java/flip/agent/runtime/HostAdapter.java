@@ -290,8 +290,11 @@ final class HostAdapter implements NodeAdapter, AutoCloseable {
             input.execute(() -> {
                 present = scan.present();
                 misplaced
-                        .scanned(scan.startedNanos(), present)
+                        .scanned(scan.startedNanos(), System.nanoTime(), present)
                         .forEach(name -> input.submit(new Event.Found(name.system(), name.datum())));
+                if (misplaced.needsAnotherScan()) {
+                    monitor.scanSoon();
+                }
                 evaluate(scan.facts());
                 findRemoved(scan.absent());
             });

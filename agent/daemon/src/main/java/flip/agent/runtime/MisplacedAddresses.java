@@ -1,10 +1,12 @@
 package flip.agent.runtime;
 
 import com.google.common.collect.ImmutableSet;
-import com.google.common.collect.Sets;
 import flip.systems.catalog.DatumName;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /** Finds in the scans of this host the addresses that somebody has put here although they belong to another server. */
@@ -14,7 +16,12 @@ final class MisplacedAddresses {
     /** When a script or driver last finished a run, by {@link System#nanoTime}. */
     private OptionalLong lastRunEnd = OptionalLong.empty();
 
-    private ImmutableSet<DatumName> misplaced = ImmutableSet.of();
+    /** Addresses that only overtaken scans have listed, with the time at which the first of those had ended. */
+    private final Map<DatumName, Long> suspectSince = new TreeMap<>();
+
+    /** Addresses that were found misplaced, and that every scan has listed since. */
+    private final Set<DatumName> misplaced = new TreeSet<>();
+
     private volatile ImmutableSet<DatumName> returning = ImmutableSet.of();
 
     /** The predicate tells whether an address belongs to another server, and is not held here. */
@@ -27,17 +34,30 @@ final class MisplacedAddresses {
     }
 
     /**
-     * Returns the misplaced ones among the addresses that a scan has seen. A scan that was overtaken by a run does not
-     * count, because it may list addresses that flip itself has released since.
+     * Returns the misplaced ones among the addresses that a scan has seen. A scan that was overtaken by a run may list
+     * addresses that flip itself has released since. So it counts only for those that were suspect before it began.
      */
-    ImmutableSet<DatumName> scanned(long startedNanos, Set<DatumName> present) {
-        if (lastRunEnd.isPresent() && lastRunEnd.getAsLong() - startedNanos >= 0) {
-            return ImmutableSet.of();
-        }
-        ImmutableSet<DatumName> found = present.stream().filter(isStranded).collect(ImmutableSet.toImmutableSet());
-        returning = Sets.intersection(misplaced, found).immutableCopy();
-        misplaced = found;
+    ImmutableSet<DatumName> scanned(long startedNanos, long nowNanos, Set<DatumName> present) {
+        ImmutableSet<DatumName> seen = present.stream().filter(isStranded).collect(ImmutableSet.toImmutableSet());
+        boolean isOvertaken = lastRunEnd.isPresent() && lastRunEnd.getAsLong() - startedNanos >= 0;
+        suspectSince.keySet().retainAll(seen);
+        seen.forEach(it -> suspectSince.putIfAbsent(it, nowNanos));
+        ImmutableSet<DatumName> found = seen.stream()
+                .filter(it -> !isOvertaken || startedNanos - suspectSince.getOrDefault(it, nowNanos) > 0)
+                .collect(ImmutableSet.toImmutableSet());
+        // The removal that follows is a run too, and may overtake the next scan.
+        suspectSince.keySet().removeAll(found);
+        misplaced.retainAll(seen);
+        returning = misplaced.stream()
+                .filter(it -> found.contains(it) || returning.contains(it))
+                .collect(ImmutableSet.toImmutableSet());
+        misplaced.addAll(found);
         return found;
+    }
+
+    /** Returns whether the last scan has left a doubt that another one would settle. */
+    boolean needsAnotherScan() {
+        return !suspectSince.isEmpty();
     }
 
     /** Addresses that were here at two scans in a row, although flip has removed them. Any thread may call this. */

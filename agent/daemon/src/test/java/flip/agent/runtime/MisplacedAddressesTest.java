@@ -16,17 +16,45 @@ class MisplacedAddressesTest {
     void anAddressThatFlipReleasedDuringTheScanIsNotMisplaced() {
         misplaced.runEnded(150);
 
-        assertThat(misplaced.scanned(100, Set.of(OURS, THEIRS))).isEmpty();
-        assertThat(misplaced.scanned(200, Set.of(OURS, THEIRS))).containsExactly(THEIRS);
+        assertThat(misplaced.scanned(100, 160, Set.of(OURS, THEIRS))).isEmpty();
+        assertThat(misplaced.scanned(200, 210, Set.of(OURS, THEIRS))).containsExactly(THEIRS);
+        assertThat(misplaced.returning()).isEmpty();
+    }
+
+    @Test
+    void runsThatOvertakeEveryScanHideNoAddress() {
+        misplaced.runEnded(150);
+        misplaced.scanned(100, 160, Set.of(THEIRS));
+        assertThat(misplaced.needsAnotherScan()).isTrue();
+        misplaced.runEnded(250);
+
+        assertThat(misplaced.scanned(200, 260, Set.of(THEIRS))).containsExactly(THEIRS);
+        assertThat(misplaced.needsAnotherScan()).isFalse();
+    }
+
+    @Test
+    void aScanThatBeganBeforeTheSuspicionDoesNotConfirmIt() {
+        misplaced.runEnded(150);
+        misplaced.scanned(100, 160, Set.of(THEIRS));
+
+        assertThat(misplaced.scanned(140, 170, Set.of(THEIRS))).isEmpty();
+    }
+
+    @Test
+    void aScanThatTheRemovalOvertookShowsNoReturn() {
+        misplaced.scanned(100, 110, Set.of(THEIRS));
+        misplaced.runEnded(250);
+
+        assertThat(misplaced.scanned(200, 260, Set.of(THEIRS))).isEmpty();
         assertThat(misplaced.returning()).isEmpty();
     }
 
     @Test
     void anAddressThatIsBackAfterItsRemovalIsReturning() {
-        misplaced.scanned(100, Set.of(THEIRS));
+        misplaced.scanned(100, 110, Set.of(THEIRS));
         misplaced.runEnded(150);
 
-        misplaced.scanned(200, Set.of(THEIRS));
+        misplaced.scanned(200, 210, Set.of(THEIRS));
 
         assertThat(misplaced.returning()).containsExactly(THEIRS);
     }
