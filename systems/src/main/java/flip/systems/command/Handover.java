@@ -103,10 +103,16 @@ public record Handover(ClusterSpec document, View before, List<Move> moves) {
         return move.gainers().stream().allMatch(it -> before.isExcluded(it, group.system(), group.group()));
     }
 
-    /** Returns whether any server has given up on the datum of a move, which that document must have. */
+    /**
+     * Returns whether any server has given up on the datum of a move, which that document must have. A server that has
+     * given up on the whole system says nothing about this datum, so it counts only if the move leads there.
+     */
     public static boolean hasFailedSomewhere(Move move, ClusterSpec inForce, View view) {
         DataGroupName group = move.group(inForce);
-        return view.serverStates().keySet().stream().anyMatch(it -> view.isExcluded(it, group.system(), group.group()));
+        return move.to().stream().anyMatch(it -> view.isExcluded(it, group.system(), group.group()))
+                || view.exclusions().stream()
+                        .anyMatch(it ->
+                                it.system().equals(group.system()) && it.group().equals(group.group()));
     }
 
     /** Finds a move whose datum belongs elsewhere by now. */

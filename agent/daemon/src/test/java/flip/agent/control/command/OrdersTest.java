@@ -165,6 +165,17 @@ class OrdersTest {
         assertThat(cluster.order(command).complete()).isTrue();
     }
 
+    @Test
+    void aRepeatedDrainWaitsForEarlierMovesAlthoughAnotherServerHasGivenUpOnTheSystem() {
+        cluster.conditions = Map.of(
+                new ServerId("c"),
+                new ServerConditions(ImmutableSortedMap.of(), ImmutableSortedSet.of("job"), ImmutableSortedSet.of()));
+        cluster.order(DRAIN);
+        cluster.arrival = List::isEmpty;
+
+        assertThat(cluster.order(DRAIN).message()).contains("have not reached their new servers yet");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {DRAIN, DRAIN + ", 'at_once': true"})
     void aDrainThatFailsAtABrokenDatumSuggestsToDisableIt(String command) {
