@@ -25,28 +25,16 @@ import picocli.CommandLine.ParameterException;
         },
         footer = "Exit codes: 0 all measured, 1 a failure, 2 wrong usage or no means to measure.")
 final class BenchOptions {
-    private static final int DEFAULT_IDLE_SECONDS = 600;
     private static final String DOCS_PAGE = "docs/internals/benchmarks.md";
-    private static final List<String> PARTS = List.of(
-            "crash",
-            "planned",
-            "drain",
-            "maintenance",
-            "witness",
-            "stall",
-            "snapshot",
-            "reset",
-            "isolation",
-            "start",
-            "idle");
+    private static final List<String> PARTS =
+            List.of("crash", "planned", "maintenance", "witness", "stall", "snapshot", "reset", "isolation");
     private static final List<String> CONTENDERS = List.of("flip", "keepalived");
 
     @Option(
             names = "--part",
             paramLabel = "NAME",
             split = ",",
-            description =
-                    "crash, planned, drain, maintenance, witness, stall, snapshot, reset, isolation, start or idle. Default: all.")
+            description = "crash, planned, maintenance, witness, stall, snapshot, reset or isolation. Default: all.")
     private List<String> parts = new ArrayList<>();
 
     @Option(names = "--runs", paramLabel = "N", description = "Rounds of each part. Default: 10.")
@@ -54,9 +42,6 @@ final class BenchOptions {
 
     @Option(names = "--only", paramLabel = "NAME", split = ",", description = "flip or keepalived.")
     private List<String> contenders = new ArrayList<>();
-
-    @Option(names = "--idle", paramLabel = "SECONDS", description = "Time to idle. Default: 600.")
-    private Optional<Integer> idleSeconds = Optional.empty();
 
     @Option(
             names = "--settle",
@@ -69,7 +54,7 @@ final class BenchOptions {
             paramLabel = "FILE",
             description = {
                 "The page. Default: docs/internals/benchmarks.md.",
-                "With --runs, --only, --idle or --settle: lab/target/benchmarks.md."
+                "With --runs, --only or --settle: lab/target/benchmarks.md."
             })
     private Optional<Path> out = Optional.empty();
 
@@ -95,7 +80,6 @@ final class BenchOptions {
 
     private void validate() {
         runs.ifPresent(it -> checkArgument(it > 0, "--runs needs a number above 0, not %s", it));
-        idleSeconds.ifPresent(it -> checkArgument(it > 0, "--idle needs a number above 0, not %s", it));
         settleSeconds.ifPresent(it -> checkArgument(it > 0, "--settle needs a number above 0, not %s", it));
         for (String part : parts) {
             checkArgument(PARTS.contains(part), "no part %s, but %s", part, PARTS);
@@ -113,18 +97,13 @@ final class BenchOptions {
         return runs;
     }
 
-    Duration idle() {
-        return Duration.ofSeconds(idleSeconds.orElse(DEFAULT_IDLE_SECONDS));
-    }
-
     Duration settleTime() {
         return settleSeconds.map(Duration::ofSeconds).orElse(BenchRunner.SETTLE_TIME);
     }
 
     /** Returns the page to write. By default, a trial does not go to the documents. */
     Path out() {
-        boolean isTrial =
-                runs.isPresent() || idleSeconds.isPresent() || settleSeconds.isPresent() || !contenders.isEmpty();
+        boolean isTrial = runs.isPresent() || settleSeconds.isPresent() || !contenders.isEmpty();
         String page = isTrial ? "lab/target/benchmarks.md" : DOCS_PAGE;
         return out.orElseGet(() -> Repository.root().resolve(page));
     }

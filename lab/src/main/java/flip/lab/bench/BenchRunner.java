@@ -83,9 +83,8 @@ final class BenchRunner {
                 failed(contenderSpec, first, e);
             }
         }
-        Duration standing = part.settleTime(settleTime);
-        if (!standing.isZero()) {
-            letPass.accept(standing);
+        if (part.isFirstFault()) {
+            letPass.accept(settleTime);
         }
         started.forEach((contenderSpec, stand) -> measure(contenderSpec, stand, first, last));
     }

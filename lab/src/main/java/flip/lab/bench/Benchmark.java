@@ -1,6 +1,5 @@
 package flip.lab.bench;
 
-import java.time.Duration;
 import java.util.List;
 
 /** Part of the bench: one thing that is measured for each contender. It is a section of the page. */
@@ -20,11 +19,6 @@ interface Benchmark {
      */
     default boolean isFirstFault() {
         return false;
-    }
-
-    /** Time for which the clusters stand before their runs, given the time that is asked for before a first fault. */
-    default Duration settleTime(Duration beforeFirstFault) {
-        return isFirstFault() ? beforeFirstFault : Duration.ZERO;
     }
 
     /** Entrants to choose from, in the order of their turns. */

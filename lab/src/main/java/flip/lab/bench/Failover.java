@@ -33,22 +33,18 @@ public final class Failover {
             - The last two columns divide the median and the worst of flip by those of keepalived. Below 1, flip is better.
               250/1000/375, the default, is compared with `advert_int 1`, and 100/150/50 with `advert_int 0.1`.
               Only 500/3000/375, the profile `vm`, outlasts as long a pause as `advert_int 1`. It is compared with that, too.
-            - A section shows the code of its date, and 1000/1500/375 was the default once. Measure it again before you quote it.
             """.formatted(QUESTION_PERIOD.toMillis());
 
     /** Sections of the page, in order. */
     static final List<String> SECTIONS = List.of(
             "crash",
             "planned",
-            "drain",
             "maintenance",
             "witness",
             "stall",
             "snapshot",
             "reset",
             "isolation",
-            "start",
-            "idle",
             Scale.PART,
             ManyAddresses.PART);
 
@@ -128,15 +124,12 @@ public final class Failover {
         return List.of(
                 new CrashBenchmark(options.runs().orElse(RUNS)),
                 new PlannedMoveBenchmark(options.runs().orElse(RUNS)),
-                new DrainBenchmark(options.runs().orElse(RUNS)),
                 new MaintenanceBenchmark(options.runs().orElse(RUNS)),
                 new WitnessBenchmark(options.runs().orElse(RUNS)),
                 new StallBenchmark(),
                 new ProxyStallBenchmark(),
                 new ProxyCrashBenchmark(options.runs().orElse(RUNS)),
-                new IsolationBenchmark(options.runs().orElse(RUNS)),
-                new StartupBenchmark(options.runs().orElse(RUNS)),
-                new IdleBenchmark(options.idle()));
+                new IsolationBenchmark(options.runs().orElse(RUNS)));
     }
 
     private List<ContenderSpec> contenderSpecs(Benchmark part) {

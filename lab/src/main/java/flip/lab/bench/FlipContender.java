@@ -21,7 +21,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** flip as a contender: a cluster with the settings that {@code flip init} writes. */
@@ -36,8 +35,6 @@ final class FlipContender implements Contender {
     }
 
     private static final String THIRD_HOST = "flip2";
-    private static final Pattern SUSPICION = Pattern.compile("is suspected:");
-    private static final Pattern ALARM = Pattern.compile("(was declared down|has left the cluster)$");
 
     private final Agents agents;
     private final String name;
@@ -80,11 +77,6 @@ final class FlipContender implements Contender {
             file.driver("ip_driver").system(ClusterFile.SYSTEM).addProperty("kernel_lease", true);
         }
         edit.accept(file);
-        file.json()
-                .add(
-                        "admin",
-                        JsonParser.parseString(
-                                "{\"http\": {\"ip\": \"127.0.0.1\", \"port\": " + MonitoringLoad.PORT + "}}"));
         this.agents = Agents.ofCheckout(checkout, lab, file);
         this.name = name;
         this.timings = timings;
@@ -150,16 +142,6 @@ final class FlipContender implements Contender {
     @Override
     public Footprint footprint(String host) {
         return Contenders.withChildren(running(host));
-    }
-
-    @Override
-    public long suspicions() {
-        return Contenders.count(running, SUSPICION);
-    }
-
-    @Override
-    public long alarms() {
-        return Contenders.count(running, ALARM);
     }
 
     @Override

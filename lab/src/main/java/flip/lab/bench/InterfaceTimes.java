@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /** Times what users call on one server of a running cluster: the commands, the metrics and the web UI. */
 final class InterfaceTimes {
-    private static final String URL = "http://127.0.0.1:" + MonitoringLoad.PORT + "/";
+    private static final String URL = "http://127.0.0.1:" + PoolAgents.HTTP_PORT + "/";
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     /** Resolves, in the frame that first shows an address, to the milliseconds since the page was requested. */

@@ -15,6 +15,8 @@ import java.util.Optional;
 final class PoolAgents implements AutoCloseable {
     static final Timings TIMINGS = Timings.LAN;
 
+    static final int HTTP_PORT = 2280;
+
     private static final int MAX_VOTERS = 5;
 
     private final AddressPool pool;
@@ -35,7 +37,7 @@ final class PoolAgents implements AutoCloseable {
             file.system(ClusterFile.SYSTEM).add("data", new Gson().toJsonTree(groups));
         }
         file.driver("ip_driver").policy("stop");
-        file.json().add("admin", JsonParser.parseString("{http: {port: " + MonitoringLoad.PORT + "}}"));
+        file.json().add("admin", JsonParser.parseString("{http: {port: " + HTTP_PORT + "}}"));
         boolean isPair = pool.servers().size() == 2;
         if (isPair) {
             file.json().add("witness", JsonParser.parseString("{program: witness_dir}"));

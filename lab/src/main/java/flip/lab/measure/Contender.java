@@ -45,12 +45,6 @@ public interface Contender extends AutoCloseable {
     /** Memory and processor time on one host. */
     Footprint footprint(String host);
 
-    /** Number of lines that report a suspicion. */
-    long suspicions();
-
-    /** Number of lines that report a lost server or a takeover. */
-    long alarms();
-
     /** Latest output, for the report of a failed round. */
     String diagnostics();
 

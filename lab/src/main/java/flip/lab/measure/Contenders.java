@@ -6,7 +6,6 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Steps that all contenders share. */
@@ -22,12 +21,6 @@ public final class Contenders {
             throw new IllegalArgumentException("nothing was started on " + host);
         }
         return daemon;
-    }
-
-    public static long count(Map<String, Daemon> running, Pattern pattern) {
-        return running.values().stream()
-                .mapToLong(each -> each.lines(pattern).size())
-                .sum();
     }
 
     /** Memory and processor time of a program with its children. keepalived works in a child. */

@@ -14,14 +14,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Debian's keepalived: VRRP between two hosts, each preferred for one address. */
 public final class Keepalived implements Contender {
     public static final String PROGRAM = "keepalived";
-
-    private static final Pattern ALARM = Pattern.compile("Entering (MASTER|BACKUP|FAULT) STATE");
 
     private final Laboratory lab;
     private final String advertInterval;
@@ -165,17 +162,6 @@ public final class Keepalived implements Contender {
     @Override
     public Footprint footprint(String host) {
         return Contenders.withChildren(running(host));
-    }
-
-    /** Always 0, because VRRP has no suspicions. */
-    @Override
-    public long suspicions() {
-        return 0;
-    }
-
-    @Override
-    public long alarms() {
-        return Contenders.count(running, ALARM);
     }
 
     @Override

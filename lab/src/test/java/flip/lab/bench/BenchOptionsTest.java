@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -16,13 +15,12 @@ class BenchOptionsTest {
 
         assertThat(options.wants(new CrashBenchmark(1))).isTrue();
         assertThat(options.wantsContender("flip")).isTrue();
-        assertThat(options.idle()).isEqualTo(Duration.ofMinutes(10));
         assertThat(options.out()).endsWithRaw(Path.of("docs/internals/benchmarks.md"));
     }
 
     @Test
     void aPartByItselfGoesToTheDocsToo() {
-        BenchOptions options = BenchOptions.read("--part", "planned,idle");
+        BenchOptions options = BenchOptions.read("--part", "planned,stall");
 
         assertThat(options.wants(new CrashBenchmark(1))).isFalse();
         assertThat(options.wants(new PlannedMoveBenchmark(1))).isTrue();
@@ -30,7 +28,7 @@ class BenchOptionsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"--runs 5", "--idle 60", "--only flip", "--settle 5"})
+    @ValueSource(strings = {"--runs 5", "--only flip", "--settle 5"})
     void aTrialDoesNotTouchTheDocs(String words) {
         BenchOptions options = BenchOptions.read(words.split(" ", -1));
 
@@ -51,7 +49,7 @@ class BenchOptionsTest {
         assertThatThrownBy(() -> BenchOptions.read("--fast")).hasMessage("Unknown option: '--fast'");
         assertThatThrownBy(() -> BenchOptions.read("--runs")).hasMessageContainingAll("Missing", "--runs");
         assertThatThrownBy(() -> BenchOptions.read("--runs", "0")).hasMessage("--runs needs a number above 0, not 0");
-        assertThatThrownBy(() -> BenchOptions.read("--idle", "x")).hasMessageContainingAll("--idle", "'x'");
+        assertThatThrownBy(() -> BenchOptions.read("--settle", "x")).hasMessageContainingAll("--settle", "'x'");
         assertThatThrownBy(() -> BenchOptions.read("--part", "crsh")).hasMessageContaining("no part crsh");
         assertThatThrownBy(() -> BenchOptions.read("--only", "corosync")).hasMessageContaining("no contender corosync");
     }

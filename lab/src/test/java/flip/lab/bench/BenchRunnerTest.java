@@ -21,7 +21,7 @@ class BenchRunnerTest {
     /** Each contender is measured alone. */
     @Test
     void contendersTakeTurns() {
-        Section section = measure(new StartupBenchmark(7), "");
+        Section section = measure(new IsolationBenchmark(7), "");
 
         assertThat(done)
                 .containsExactly(
@@ -77,19 +77,19 @@ class BenchRunnerTest {
 
     @Test
     void eachRunIsALineOfProgress() {
-        measure(new StartupBenchmark(2), "");
+        measure(new IsolationBenchmark(2), "");
 
         assertThat(progress.toString(StandardCharsets.UTF_8).lines())
                 .containsExactly(
-                        "start 1/2 flip 250/1000/375: crash 1.00 ms",
-                        "start 2/2 flip 250/1000/375: crash 2.00 ms",
-                        "start 1/2 keepalived advert_int 1: crash 2.00 ms",
-                        "start 2/2 keepalived advert_int 1: crash 4.00 ms");
+                        "isolation 1/2 flip 250/1000/375: crash 1.00 ms",
+                        "isolation 2/2 flip 250/1000/375: crash 2.00 ms",
+                        "isolation 1/2 keepalived advert_int 1: crash 2.00 ms",
+                        "isolation 2/2 keepalived advert_int 1: crash 4.00 ms");
     }
 
     @Test
     void aSectionSaysHowOftenWhereAndOfWhichTimings() {
-        assertThat(text(measure(new StartupBenchmark(7), "")))
+        assertThat(text(measure(new IsolationBenchmark(7), "")))
                 .contains("7 runs of each contender, in turns of 5. ")
                 .contains("Measured 2026-12-24 on 2 cores.")
                 .contains("250/1000/375")
@@ -99,7 +99,7 @@ class BenchRunnerTest {
 
     @Test
     void aRunThatFailsIsToldAndTheNextTurnBeginsAfresh() {
-        Section section = measure(new StartupBenchmark(7), "flip 3");
+        Section section = measure(new IsolationBenchmark(7), "flip 3");
 
         assertThat(done).contains("flip 2", "flip off", "flip 6").doesNotContain("flip 4");
         assertThat(section.failures()).containsExactly("flip 250/1000/375, run 3: the address is nowhere");
@@ -107,12 +107,12 @@ class BenchRunnerTest {
                 .contains("| crash | flip 250/1000/375 | 4 |")
                 .endsWith("- flip 250/1000/375, run 3: the address is nowhere\n");
         assertThat(progress.toString(StandardCharsets.UTF_8))
-                .contains("FAILED start 3/7 flip 250/1000/375: the address is nowhere\nmore of it");
+                .contains("FAILED isolation 3/7 flip 250/1000/375: the address is nowhere\nmore of it");
     }
 
     @Test
     void noSectionIsWrittenWhereEveryRunFails() {
-        Section section = measure(new StartupBenchmark(1), "flip on", "keepalived 1");
+        Section section = measure(new IsolationBenchmark(1), "flip on", "keepalived 1");
 
         assertThat(section.isEmpty()).isTrue();
         assertThat(section.failures()).hasSize(2);
