@@ -158,8 +158,9 @@ public final class InitCommand implements Callable<Integer> {
     @Option(
             names = "--profile",
             paramLabel = "NAME",
-            description = "The timings: lan, fast, vm or wan. With vm, a server can stall for 2 s, as during"
-                    + " a backup, without losing its addresses, and a failover takes 3.4 s.")
+            description =
+                    "The timings: lan, fast, vm or wan. With vm, a server keeps its addresses through a longer stall, as during"
+                            + " a backup, and in return a failover comes later.")
     private String profile = "";
 
     @Option(names = "--no-arbiter", description = "Let all servers hold addresses, including the last one.")
