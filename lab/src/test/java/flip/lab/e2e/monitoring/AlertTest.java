@@ -180,7 +180,7 @@ class AlertTest {
         fixture.crash("flip2");
         fixture.awaitProblem("flip", "flip2 is down");
         fixture.crash("flip1");
-        assertThat(awaitBody(mail, "critical: .*no quorum.*flip2 is down; flip1 does not answer"))
+        assertThat(awaitBody(mail, "critical: .*no quorum.*flip2 and flip1 are down or do not answer"))
                 .containsSubsequence("Downtime: possibly about ", "Action needed: NOW");
     }
 

@@ -278,6 +278,8 @@ class StoreWitnessTest {
     void afterAPowerCutAnAddressThatWasAddedByHandStaysWhereItIs() throws IOException {
         cutThePowerOfBoth();
         fixture.host("a").boot();
+        // A real boot would also end the kernel lease of the dead driver, which keeps the address silent.
+        fixture.host("a").namespace().run("nft", "flush", "ruleset");
         fixture.host("a").namespace().ip("address", "add", FIRST + "/32", "dev", Host.INTERFACE);
 
         fixture.host("b").boot();
