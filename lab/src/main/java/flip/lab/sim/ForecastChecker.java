@@ -33,6 +33,9 @@ final class ForecastChecker {
     /** Longer than flap damping and the failover rate limit, which end by themselves and then move data. */
     private static final Duration CALM_TIMEOUT = Duration.ofMinutes(20);
 
+    /** The documented time after which the drain for a reboot ends by itself. */
+    private static final Duration REBOOT_TIMEOUT = Duration.ofMinutes(10);
+
     private static final Duration LOOK = Duration.ofSeconds(1);
 
     private final Cluster cluster;
@@ -118,8 +121,14 @@ final class ForecastChecker {
     private void judge(SimHost asked, String words, Optional<Forecast> forecast, Runnable action) {
         log(asked.id() + " is asked about " + words + ": " + forecast);
         Map<DatumName, Set<ServerId>> before = holders();
+        Optional<Duration> expiry =
+                rebootTurn().map(it -> Duration.ofMillis(it.note().atMillis()).plus(REBOOT_TIMEOUT));
         action.run();
         awaitCalm();
+        if (expiry.filter(it -> it.compareTo(cluster.elapsed()) <= 0).isPresent()
+                && rebootTurn().isEmpty()) {
+            return; // The drain for a reboot that never came has ended meanwhile, which is a second event.
+        }
         Map<DatumName, Set<ServerId>> after = holders();
         forecast.ifPresent(it -> it.data().forEach((datum, outcome) -> {
             Set<ServerId> from = before.getOrDefault(datum, ImmutableSet.of());
@@ -142,6 +151,13 @@ final class ForecastChecker {
                                         isServed ? "served" : "not served"));
             }
         }));
+    }
+
+    private Optional<Order> rebootTurn() {
+        return cluster.checks()
+                .chosenViews()
+                .highest()
+                .flatMap(it -> cluster.document(it.configVersion()).revision().reboot());
     }
 
     private boolean serves(ServerId server, DatumName datum) {

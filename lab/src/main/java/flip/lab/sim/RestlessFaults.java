@@ -1,5 +1,6 @@
 package flip.lab.sim;
 
+import com.google.common.collect.Maps;
 import flip.lab.check.Hold;
 import flip.lab.check.Violation;
 import flip.lab.sim.SimAlerts.Mail;
@@ -12,6 +13,8 @@ import flip.systems.diagnosis.Verdict;
 import flip.systems.event.Event;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -34,12 +37,18 @@ final class RestlessFaults {
     private final StatusMonitor monitor;
     private final List<SimHost> members;
     private final Duration start;
+    private final Map<SimHost, Long> conflictsAtStart;
 
     RestlessFaults(Cluster cluster, StatusMonitor monitor, List<SimHost> members) {
         this.cluster = cluster;
         this.monitor = monitor;
         this.members = members;
         start = cluster.elapsed();
+        conflictsAtStart = Maps.toMap(members, RestlessFaults::conflicts);
+    }
+
+    private static long conflicts(SimHost host) {
+        return host.status().orElseThrow().contested();
     }
 
     /** Lets the service of a system die and return on these servers, again and again. It runs at the end. */
@@ -104,7 +113,8 @@ final class RestlessFaults {
     private void requireAtMostOne(Predicate<Mail> which) {
         for (SimHost host : members) {
             List<Mail> mails = mailsOf(host, which);
-            if (mails.size() > 1) {
+            // The segment may deliver a former owner's announcement seconds late. That conflict is a second incident.
+            if (mails.size() > 1 && Objects.equals(conflictsAtStart.get(host), conflicts(host))) {
                 throw new Violation("I23", "one incident has caused " + mails.size() + " mails: " + mails);
             }
         }
