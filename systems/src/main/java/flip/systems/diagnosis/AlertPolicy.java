@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -98,6 +99,9 @@ public final class AlertPolicy {
 
     /** The moves that make no alert due yet, by their ids. */
     private final Map<Long, Deferral> deferred = new TreeMap<>();
+
+    /** The failing services from which a move has been reported. The first move from each always is. */
+    private final Set<ProblemId> movedFrom = new TreeSet<>();
 
     /** Ids of the moves in the last call of {@link #check}, so that no move is reported twice. */
     private Set<Long> counted;
@@ -251,6 +255,7 @@ public final class AlertPolicy {
 
     /** Queues the new moves for an alert. Every server sees a move, so only its new owner reports it. */
     private void count(Moment now, List<Move> moves) {
+        movedFrom.removeIf(it -> !lasting.isRecent(it));
         for (Move move : moves) {
             if (!counted.contains(move.id())
                     && move.cause().isUnplanned()
@@ -258,6 +263,7 @@ public final class AlertPolicy {
                     && !move.from().contains(self)
                     && !isKnownFlapping(move)) {
                 untold.add(move.id());
+                unfitServices(move).forEach(movedFrom::add);
                 deferred.put(move.id(), new Deferral(move.from(), now.plus(MAX_DEFERRAL)));
             }
         }
@@ -266,13 +272,16 @@ public final class AlertPolicy {
     }
 
     private boolean isKnownFlapping(Move move) {
+        return unfitServices(move)
+                .filter(it -> movedFrom.contains(it) && lasting.isFlapping(it))
+                .anyMatch(it ->
+                        named.contains(it) || told.contains(it) || it.outages().anyMatch(told::contains));
+    }
+
+    private static Stream<ProblemId> unfitServices(Move move) {
         return move.cause() == MoveCause.UNHEALTHY
-                && move.from().stream()
-                        .map(it -> new ProblemId(ProblemCode.UNFIT, it.value(), move.system()))
-                        .anyMatch(it -> lasting.isFlapping(it)
-                                && (named.contains(it)
-                                        || told.contains(it)
-                                        || it.outages().anyMatch(told::contains)));
+                ? move.from().stream().map(it -> new ProblemId(ProblemCode.UNFIT, it.value(), move.system()))
+                : Stream.empty();
     }
 
     /**

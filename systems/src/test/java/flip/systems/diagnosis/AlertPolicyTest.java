@@ -276,6 +276,17 @@ class AlertPolicyTest {
     }
 
     @Test
+    void theFirstMoveIsToldAlthoughTheServiceWasAlreadyKnownToFlap() {
+        assertThat(during(100, UNFIT)).hasSize(1);
+        during(5);
+        assertThat(during(20, UNFIT)).isEmpty();
+
+        moves.add(move(2, MoveCause.UNHEALTHY, OTHER, SELF));
+
+        assertThat(during(1, UNFIT)).extracting(Alert::failovers).containsExactly(ImmutableList.of(2L));
+    }
+
+    @Test
     void aMoveAwayFromAServerThatHasLongHadAPenaltyIsTold() {
         assertThat(during(1000, UNFIT)).hasSize(1);
 
