@@ -84,6 +84,9 @@ public final class FailoverTracker {
     /** How long a report is kept, because it may arrive before the view that opens its failover here. */
     private static final Duration REPORT_RETENTION = Duration.ofSeconds(2);
 
+    /** How much longer one report may have been on its way than another. */
+    private static final Duration REPORT_JITTER = Duration.ofMillis(100);
+
     /** Up to this many open failovers, all of them are checked for progress after each step of the node. */
     private static final int MAX_EAGER_FAILOVERS = 16;
 
@@ -126,8 +129,8 @@ public final class FailoverTracker {
     /** Limits the reports. A thousand systems may move at once, and their reports must not delay the move itself. */
     private final RateLimit sends = new RateLimit(Duration.ofMillis(10), 128);
 
-    /** When each system last began to come here by a failover. Its first address is held long before its last step. */
-    private final Map<String, Moment> acquiringSince = new TreeMap<>();
+    /** When each group last began to come here by a failover. Its first address is held long before its last step. */
+    private final Map<DataGroupName, Moment> acquiringSince = new TreeMap<>();
 
     private Plan plan;
     private Moment scannedAt = Moment.NEVER;
@@ -211,6 +214,7 @@ public final class FailoverTracker {
         endSilences();
         if (plan != before) {
             leftAt.clear();
+            acquiringSince.keySet().retainAll(plan.groups().keySet());
             open.values().forEach(it -> it.planChanged(now));
         }
         if (!open.isEmpty() && (plan != before || isScanDue(now))) {
@@ -288,6 +292,9 @@ public final class FailoverTracker {
         leased = node.leaseUntil().isAfter(now);
         if (!leased) {
             unleasedAt = now;
+            if (leaseUntil.equals(Moment.NEVER)) {
+                quorum.update(now, node.reachesQuorum()); // An agent that starts without a quorum has no lease to lose.
+            }
             if (hadLease) {
                 leaseLoss = Optional.of(new LeaseLoss(Moment.earlier(now, leaseUntil), plan));
             }
@@ -382,7 +389,7 @@ public final class FailoverTracker {
             failover.isDrain = move.get().isDrain();
             failover.awaitsLastServed =
                     cause == MoveCause.UNHEALTHY && move.get().isOwnerUnfit();
-            failover.begin(now, before.view());
+            failover.begin(now, before);
             failover.retarget(now, assigned.to());
             if (isFailure && assigned.from().contains(self)) {
                 failover.blameRecentStall(now);
@@ -533,17 +540,17 @@ public final class FailoverTracker {
         }
 
         /** Marks the steps before the agreement. */
-        void begin(Moment now, View before) {
+        void begin(Moment now, Plan before) {
             boolean isNextView = plan.epoch() == before.epoch() + 1;
             isObserved = plan.view().isUp(self) && (isNextView || leaseUntil.isAfter(now));
             if (!isObserved) {
                 timeline.missedAgreement();
             }
             if (cause == MoveCause.UNHEALTHY && from.equals(self)) {
-                // If the check was failing even before this server got the data, an earlier failover has counted that
-                // time.
+                // If the check was failing even before this server got its first group of the system, an earlier
+                // failover has counted that time.
                 lastServed = node.lastServed(spec.name())
-                        .map(it -> Moment.later(it, acquiringSince.getOrDefault(spec.name(), it)))
+                        .map(it -> Moment.later(it, firstAcquisition(before)))
                         .filter(it -> !it.isBefore(clockJumpedAt));
                 lastServed.ifPresent(at -> broadcast(now, new Message.LastServed(spec.name(), now.since(at))));
             } else if (cause == MoveCause.SERVER_DOWN) {
@@ -551,6 +558,15 @@ public final class FailoverTracker {
             } else if (isObserved && !plan.view().isUp(from)) {
                 timeline.mark(Stage.RELEASED, leftAt.getOrDefault(from, now), from, true);
             }
+        }
+
+        private Moment firstAcquisition(Plan before) {
+            return before.ours().stream()
+                    .map(PlacedGroup::name)
+                    .filter(it -> it.system().equals(spec.name()))
+                    .map(it -> acquiringSince.getOrDefault(it, Moment.NEVER))
+                    .reduce(Moment::earlier)
+                    .orElse(Moment.NEVER);
         }
 
         private void markSilence(Moment now) {
@@ -712,6 +728,10 @@ public final class FailoverTracker {
                 return to.contains(from); // In a pause, the former owner keeps the data.
             }
             if (groups.isEmpty() || (!isObserved && !to.isEmpty())) {
+                if (awaitsLastServed) {
+                    // The owner held the data with a dead service, so a further move must not count from there.
+                    evidence.forget(spec.name(), groups);
+                }
                 listener.changed(toRecord(State.ABANDONED));
                 return true;
             }
@@ -819,7 +839,7 @@ public final class FailoverTracker {
             timeline.mark(Stage.ACQUIRED, now, to.get(0), !to.contains(self));
             measure();
             if (to.contains(self)) {
-                acquiringSince.put(spec.name(), waitsSince);
+                groups.forEach(it -> acquiringSince.put(new DataGroupName(spec.name(), it), waitsSince));
                 if (cause != MoveCause.LEASE_LOST && downtime.isPresent()) {
                     broadcast(
                             now,
@@ -836,7 +856,12 @@ public final class FailoverTracker {
         private void endWithReport(Moment at, ServerId owner, Duration gap) {
             Optional<Moment> latestStart =
                     lastHeld.map(it -> Moment.earlier(it, timeline.firstStep()).plus(maxEvidenceAge()));
-            if (latestStart.filter(it -> !it.isBefore(at.minus(gap))).isPresent() && watchesFormerOwner(owner)) {
+            Moment start = at.minus(gap);
+            if (latestStart.filter(it -> !it.isBefore(start)).isPresent()
+                    && lastServed
+                            .filter(it -> it.plus(REPORT_JITTER).isBefore(start))
+                            .isEmpty()
+                    && watchesFormerOwner(owner)) {
                 timeline.endAsReported(at, owner, gap);
                 downtime = Optional.of(new Downtime(gap, gap.compareTo(MAX_ESTIMATE) >= 0 && canBeBounded()));
             } else {

@@ -37,13 +37,14 @@ final class ServiceEvidence {
     /** What is known from earlier plans, and from owners that lack some of their groups. */
     private final Map<DataGroupName, Moment> byGroup = new TreeMap<>();
 
-    /** When each server was first seen to act on {@link #plan}. One that was cut off gets it long after this one. */
+    /** Since when each server has been seen to act on {@link #plan}. One that was cut off gets it much later. */
     private final Map<ServerId, Moment> plannedAt = new TreeMap<>();
 
     private Plan plan;
     private Moment sampledAt = Moment.NEVER;
     private Moment validFrom = Moment.NEVER;
     private Moment updatedAt = Moment.FOREVER;
+    private Moment leaseUntil = Moment.NEVER;
 
     /** Until then, what this server believes that it holds is no evidence. */
     private Moment doubtedUntil = Moment.NEVER;
@@ -59,17 +60,20 @@ final class ServiceEvidence {
         // With the casting vote, a server has a lease again in its first step after a stall, and hears only later that
         // its driver has released everything meanwhile.
         Duration lease = plan.timing().pingTimeout();
-        if (now.isAfter(updatedAt) && now.since(updatedAt).compareTo(lease) >= 0) {
+        boolean hasLapsed = leaseUntil.isAfter(updatedAt) && !leaseUntil.isAfter(now);
+        if (hasLapsed || (now.isAfter(updatedAt) && now.since(updatedAt).compareTo(lease) >= 0)) {
             doubtedUntil = now.plus(lease);
         }
         updatedAt = now;
+        leaseUntil = node.leaseUntil();
         if (node.plan() != plan) {
             sampleOthers();
             plan.groups().values().forEach(placed -> lastHeld(placed).ifPresent(at -> note(placed, at)));
+            Plan before = plan;
             plan = node.plan();
             plannedAt.clear();
             byOwner.clear();
-            byGroup.keySet().retainAll(plan.groups().keySet());
+            byGroup.keySet().removeIf(it -> !hasSameData(before, it));
         }
         if (isLeased(now) && !node.isDataMissing()) {
             byOwner.put(self, now);
@@ -77,6 +81,15 @@ final class ServiceEvidence {
         if (!sampledAt.plus(plan.timing().gossipInterval().dividedBy(2)).isAfter(now)) {
             sample(now);
         }
+    }
+
+    /** What is known of a group says nothing about a datum that has come from another one. */
+    private boolean hasSameData(Plan before, DataGroupName name) {
+        PlacedGroup former = before.groups().get(name);
+        PlacedGroup present = plan.groups().get(name);
+        return former != null
+                && present != null
+                && former.group().data().equals(present.group().data());
     }
 
     /** Reads what the servers have stated last. That takes too long to do it after each step. */
@@ -95,6 +108,11 @@ final class ServiceEvidence {
     /** Discards all that is known so far, because this server's clock may have stood still since then. */
     void invalidate(Moment now) {
         validFrom = now;
+    }
+
+    /** Discards what is known of the former owners of these groups. */
+    void forget(String system, Collection<String> groups) {
+        groups.forEach(it -> byGroup.remove(new DataGroupName(system, it)));
     }
 
     /** Returns the earliest of the moments of these groups, or nothing if one of them was never seen with an owner. */
@@ -126,6 +144,9 @@ final class ServiceEvidence {
                     && plan.view().isUp(id, member.incarnation())
                     && member.epoch() == plan.epoch()
                     && Math.max(member.settled(), member.releaseProgress().epoch()) == plan.epoch();
+            if (!speaksOfPlan || member.suspected()) {
+                plannedAt.remove(id); // A stalled owner learns only later what it has lost meanwhile.
+            }
             if (!speaksOfPlan) {
                 return;
             }

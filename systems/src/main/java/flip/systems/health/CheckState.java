@@ -140,9 +140,10 @@ final class CheckState {
         return passing && passes < check.rise();
     }
 
-    /** Moment of the last good try, if this check makes the server unfit. */
+    /** Moment of the last good try, if this check makes the server unfit, or will if it goes on failing. */
     Optional<Moment> lastServed() {
-        return isFailing() && check.failure() == Fitness.UNFIT ? Optional.of(lastGoodAt) : Optional.empty();
+        boolean hasFailed = isFailing() || contraryResults > 0;
+        return hasFailed && check.failure() == Fitness.UNFIT ? Optional.of(lastGoodAt) : Optional.empty();
     }
 
     /** Moment by which any other server that had the same fault should have reported its recovery, too. */

@@ -163,11 +163,14 @@ public final class SystemHealth {
 
     /** Moment until which this server was able to serve; empty unless it is unfit. */
     public Optional<Moment> lastServed() {
-        return Streams.concat(
-                        serviceChecks().flatMap(it -> it.lastServed().stream()),
+        Optional<Moment> unfitSince = Streams.concat(
+                        serviceChecks().filter(CheckState::isFailing).flatMap(it -> it.lastServed().stream()),
                         Stream.of(hostFitUntil).filter(it -> host.fitness() == Fitness.UNFIT),
                         Stream.of(linkFitUntil).filter(it -> link.fitness() == Fitness.UNFIT))
                 .reduce(Moment::earlier);
+        // A check that has not reached its `fall` yet may have begun to fail before whatever made the server unfit.
+        return unfitSince.map(
+                at -> serviceChecks().flatMap(it -> it.lastServed().stream()).reduce(at, Moment::earlier));
     }
 
     /** Returns the weight of the confirmed failures, in which a drop shows that something has recovered. */
