@@ -30,6 +30,7 @@ record LocalPairMember(LocalServer self, LocalIncarnation local, LocalFlags flag
                     peer.flags(),
                     peer.isInGenerationOf(known),
                     peer.isSilentSinceLastWill(),
+                    self.members().current(id).heardAt().isAfter(peer.heardAt()),
                     peer.writeLatency());
         });
     }

@@ -78,6 +78,38 @@ class SeedsTest {
         }
     }
 
+    /** Seeds in which a downtime was reported too short or with the wrong cause (I28), or a move got no alert (I23). */
+    @ParameterizedTest
+    @ValueSource(
+            longs = {
+                1041395851518L,
+                1041395851544L,
+                1041395851730L,
+                1041395851737L,
+                1041395851763L,
+                1041395851827L,
+                1041395852050L,
+                1041395852074L
+            })
+    @Tag("extras")
+    void aStoredSeedReportsItsFailoversTruly(long seed) {
+        assertNoViolation(run(SWARM, LongStream.of(seed)), "");
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {60869040271L, 60869040314L})
+    @Tag("extras")
+    void aStoredSeedOfAPairReportsItsFailoversTruly(long seed) {
+        assertNoViolation(run(SWARM.withStore(), LongStream.of(seed)), " --witness store");
+    }
+
+    /** The gateway answers no pings, both servers have won, and the one that served last returns without its state. */
+    @Test
+    @Tag("slow")
+    void aServerDoesNotWaitForAPeerThatHasStartedAfresh() {
+        assertNoViolation(run(SWARM.withGateway(), LongStream.of(638358718219L)), " --witness gateway");
+    }
+
     @Test
     @Tag("long")
     @Timeout(value = 80, unit = TimeUnit.MINUTES)

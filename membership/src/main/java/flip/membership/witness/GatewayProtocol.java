@@ -183,10 +183,13 @@ final class GatewayProtocol implements WitnessProtocol {
 
     /**
      * Returns whether the peer has served since it fell silent, and this server may be behind a firewall. That includes
-     * a server that has never had an answer to a ping, because it may have started behind the firewall.
+     * a server that has never had an answer to a ping, because it may have started behind the firewall. A peer that is
+     * back without its state cannot serve before this server has admitted it, so nobody waits for that one.
      */
     private boolean awaitsReturnOfPeer() {
-        return peerServedAt.isAfter(pair.peer().reachedAt()) && !tester.isKnownToIgnorePings();
+        return peerServedAt.isAfter(pair.peer().reachedAt())
+                && !pair.peer().isReplaced()
+                && !tester.isKnownToIgnorePings();
     }
 
     /**

@@ -13,6 +13,7 @@ import java.time.Duration;
  * @param flags those of its last message, which may belong to an earlier generation
  * @param isInGeneration whether it has a view of the present generation on its disk
  * @param isSilentSinceLastWill whether its driver has reported the death of its agent, and nothing has come since
+ * @param isReplaced whether it has been heard with another identity since, so that it has lost its state
  * @param writeLatency time that its disk needs for a write, by its own account
  */
 public record Peer(
@@ -21,6 +22,7 @@ public record Peer(
         ImmutableSet<Header.Flag> flags,
         boolean isInGeneration,
         boolean isSilentSinceLastWill,
+        boolean isReplaced,
         Duration writeLatency) {
 
     /** Returns whether the peer has set that flag in the present generation. */
