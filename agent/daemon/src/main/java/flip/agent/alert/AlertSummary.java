@@ -48,8 +48,7 @@ final class AlertSummary {
         this.harm = harm;
         this.history = history;
         diagnosis = state.diagnosis();
-        clock = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss z", Locale.ROOT)
-                .withZone(zone);
+        clock = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss z", Locale.US).withZone(zone);
         isAllClear = alert.news() == Alert.News.ALL_CLEAR;
     }
 
