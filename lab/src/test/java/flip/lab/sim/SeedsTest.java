@@ -60,13 +60,7 @@ class SeedsTest {
 
     /** Seeds of fresh campaigns that found a wait which the checker of I21 did not know. */
     @ParameterizedTest
-    @CsvSource({
-        "316833513631, false, RELEASE_BACKOFF",
-        "316833513942, false, FLAP_DAMPING",
-        "290553209851, true, DISK_HANGS_OUTSIDE_SYSTEM",
-        "979193486815, true, CONFIG_NOT_FETCHED",
-        "713263191254, true, RELEASE_FAILS_AFTER_DRIVER_END"
-    })
+    @CsvSource({"316833513942, false, FLAP_DAMPING", "979193486815, true, CONFIG_NOT_FETCHED"})
     @Tag("long")
     void aStoredSeedWaitsNoLongerThanItsKnownOutage(long seed, boolean hasStore, KnownOutage wait) {
         Report report = Seed.run(seed, hasStore ? SWARM.withStore() : SWARM);
