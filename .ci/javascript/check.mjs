@@ -1,29 +1,29 @@
 // Runs ESLint on the JavaScript files below the working directory that are not exempt, and checks the types of those
 // that are not tests. bin/check-js starts it.
 
-import { relative } from "node:path";
-import { fileURLToPath } from "node:url";
+import { spawnSync } from "node:child_process";
+import { join, relative } from "node:path";
 import { ESLint } from "eslint";
-import ts from "typescript";
-import config, { WEB_UI } from "./eslint.config.mjs";
+import config, { EXEMPT, WEB_UI } from "./eslint.config.mjs";
 
-const STRICT = { allowJs: true, checkJs: true, strict: true, noEmit: true, target: "es2022" };
-const BROWSER = { module: "es2022", moduleResolution: "bundler", lib: ["es2023", "dom", "dom.iterable"], types: [] };
-const NODE = { module: "node16", lib: ["es2023"], types: ["node"], typeRoots: ["node_modules/@types"] };
+const MODULES = join(import.meta.dirname, "node_modules");
+const STRICT = ["--allowJs", "--checkJs", "--strict", "--noEmit", "--target", "esnext", "--pretty", "false"];
+const BROWSER = ["--module", "esnext", "--moduleResolution", "bundler", "--lib", "esnext,dom"];
+const NODE = ["--module", "nodenext", "--lib", "esnext", "--types", "node", "--typeRoots", join(MODULES, "@types")];
 
 /**
- * Returns what `tsc --checkJs` says about these files. The command itself would also report on the exempt files that
- * they import, so we ask the compiler about each file instead.
+ * Returns what `tsc --checkJs` says about these files, without its reports on the exempt files that they import.
  *
  * @param {string[]} files
- * @param {object} platform the compiler options for the place where the files run
+ * @param {string[]} platform the compiler options for the place where the files run
  */
 function typeErrors(files, platform) {
   if (files.length === 0) return [];
-  const here = fileURLToPath(new URL(".", import.meta.url));
-  const { options, errors } = ts.convertCompilerOptionsFromJson({ ...STRICT, ...platform }, here);
-  const program = ts.createProgram(files, options);
-  return [...errors, ...files.flatMap((file) => ts.getPreEmitDiagnostics(program, program.getSourceFile(file)))];
+  const tsc = spawnSync(join(MODULES, ".bin/tsc"), [...STRICT, ...platform, ...files], { encoding: "utf8" });
+  if (tsc.status !== 0 && !tsc.stdout) throw tsc.error ?? new Error(`tsc failed: ${tsc.stderr}`);
+  // A report goes on in indented lines.
+  const reports = tsc.stdout.match(/^\S.*\n( .*\n)*/gm) ?? [];
+  return reports.filter((report) => !EXEMPT.some((file) => report.startsWith(`${file}(`)));
 }
 
 const eslint = new ESLint({ overrideConfigFile: true, overrideConfig: config });
@@ -36,7 +36,7 @@ const errors = [
   ...typeErrors(sources.filter((file) => file.startsWith(WEB_UI)), BROWSER),
   ...typeErrors(sources.filter((file) => !file.startsWith(WEB_UI)), NODE),
 ];
-process.stdout.write(ts.formatDiagnostics(errors, ts.createCompilerHost({})));
+process.stdout.write(errors.join(""));
 
 console.log(`ESLint: ${lintCount} problems in ${results.length} files`);
 console.log(`TypeScript: ${errors.length} problems in ${sources.length} files`);
