@@ -7,7 +7,7 @@ import java.util.List;
 /** Measures a crash of the owner's host, until its successor answers the client. */
 record CrashBenchmark(int runs) implements Benchmark {
     static final String SILENCE = "owner's crash to an answer of its successor";
-    private static final String MEMORY = "resident memory on the owner";
+    static final String MEMORY = "resident memory on the owner";
 
     @Override
     public String name() {

@@ -27,7 +27,7 @@ public final class Health {
 
         Each fault is the first of a cluster that has stood for 12 s, and comes at a random moment. The time runs from the fault
         until a client with a warm neighbour cache has an answer from the other nginx.
-        The processor time is the owner's, with that of its checks, during one minute after five without a fault.""";
+        The processor time is the owner's, with that of its checks, during one minute without a fault. flip has run for five minutes by then, so that Java has compiled its code.""";
 
     private static final String USAGE = """
         bin/bench health [RUNS]
@@ -102,7 +102,7 @@ public final class Health {
 
     private static Samples measureIdle(boolean isFlip) {
         return withCluster(isFlip, cluster -> {
-            BenchFixture.letPass(WARM_UP_TIME);
+            BenchFixture.letPass(isFlip ? WARM_UP_TIME : SETTLE_TIME);
             Duration before = Contenders.withChildren(cluster.owner()).processorTime();
             BenchFixture.letPass(IDLE_WINDOW);
             Duration used =

@@ -22,7 +22,8 @@ final class ProxyCrashBenchmark extends ProxyBenchmark {
     public String about() {
         return """
         Both servers run HAProxy, and the owner's host crashes. A client then sends a request on a connection that it has had open.
-        It gets its reset with the first retransmission that the successor answers, and Linux retransmits after about 0.2, 0.6, 1.4, 3, 6 and 13 s.""";
+        It gets its reset with the first retransmission that the successor answers, and Linux retransmits after about 0.2, 0.6, 1.4, 3, 6 and 13 s.
+        Memory is read before the crash, and does not include HAProxy.""";
     }
 
     @Override
@@ -34,6 +35,8 @@ final class ProxyCrashBenchmark extends ProxyBenchmark {
     public List<Samples> run(BenchFixture benchFixture, int number) {
         String contender = benchFixture.contender().name();
         try (Session old = takeProxies(benchFixture).awaitSession(Contender.ADDRESS, Contender.OWNER)) {
+            double megabytes =
+                    benchFixture.contender().footprint(Contender.OWNER).residentBytes() / 1e6;
             benchFixture.waitForPhase(number, runs);
             long crashed = System.nanoTime();
             benchFixture.owner().crash();
@@ -51,7 +54,8 @@ final class ProxyCrashBenchmark extends ProxyBenchmark {
                                     .answers()
                                     .longestSilence(Contender.ADDRESS, crashed, answered)
                                     .toNanos()),
-                    Samples.millis("crash to the reset of an old connection", contender, reset - crashed));
+                    Samples.millis("crash to the reset of an old connection", contender, reset - crashed),
+                    new Samples(CrashBenchmark.MEMORY, contender, "MB", List.of(megabytes)));
         }
     }
 }
