@@ -24,18 +24,19 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
     <!-- The time stamp of every entry of a jar, so that two builds of one commit are the same bytes. -->
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- 2.42.0 is the last Error Prone that runs on JDK 17; 0.12.15 is the NullAway that goes with it. -->
-    <error.prone.version>2.42.0</error.prone.version>
-    <nullaway.version>0.12.15</nullaway.version>
+    <error.prone.version>2.54.0</error.prone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <!-- One argument of javac; the profile "fast" puts a harmless one in its place.
-         ByteBufferBackingArray cannot see that the buffers of kernel.Structs wrap whole arrays. -->
-    <error.prone.argument>-Xplugin:ErrorProne -Xep:ByteBufferBackingArray:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=org.junit.jupiter.api.io.TempDir</error.prone.argument>
+         ByteBufferBackingArray cannot see that the buffers of kernel.Structs wrap whole arrays.
+         Three checks of style go against ours: long templates have names, a control runs a test on a mutant,
+         and a parameterized test takes a private record. -->
+    <error.prone.argument>-Xplugin:ErrorProne -Xep:ByteBufferBackingArray:OFF -Xep:InlineFormatString:OFF -Xep:JUnitMethodInvoked:OFF -Xep:ExposedPrivateType:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=org.junit.jupiter.api.io.TempDir</error.prone.argument>
     <surefire.forkedProcessTimeoutInSeconds>5400</surefire.forkedProcessTimeoutInSeconds>
 
     <!-- The JUnit tags of bin/test. The profiles "all", "extras" and "long" select the other tiers. -->
@@ -55,21 +56,21 @@
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>
-        <version>4.2.21.Final</version>
+        <version>4.2.22.Final</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
       <dependency>
         <groupId>io.prometheus</groupId>
         <artifactId>prometheus-metrics-bom</artifactId>
-        <version>1.9.0</version>
+        <version>1.10.0</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
       <dependency>
         <groupId>org.junit</groupId>
         <artifactId>junit-bom</artifactId>
-        <version>5.14.4</version>
+        <version>5.14.5</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -117,7 +118,7 @@
       <dependency>
         <groupId>com.google.errorprone</groupId>
         <artifactId>error_prone_annotations</artifactId>
-        <version>2.52.0</version>
+        <version>2.54.0</version>
       </dependency>
       <dependency>
         <groupId>org.jspecify</groupId>
@@ -158,7 +159,7 @@
       <dependency>
         <groupId>ch.qos.logback</groupId>
         <artifactId>logback-classic</artifactId>
-        <version>1.6.8</version>
+        <version>1.6.10</version>
       </dependency>
       <dependency>
         <groupId>net.java.dev.jna</groupId>
@@ -168,7 +169,7 @@
       <dependency>
         <groupId>org.awaitility</groupId>
         <artifactId>awaitility</artifactId>
-        <version>4.3.0</version>
+        <version>4.4.1</version>
       </dependency>
       <dependency>
         <groupId>org.assertj</groupId>
@@ -178,13 +179,13 @@
       <dependency>
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit-junit5</artifactId>
-        <version>1.5.0</version>
+        <version>1.5.1</version>
       </dependency>
       <!-- bin/fuzz only. -->
       <dependency>
         <groupId>com.code-intelligence</groupId>
         <artifactId>jazzer</artifactId>
-        <version>0.24.0</version>
+        <version>0.30.0</version>
       </dependency>
       <dependency>
         <groupId>de.hhu.stups</groupId>
@@ -272,7 +273,7 @@
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
           <configuration>
             <java>
               <palantirJavaFormat>
@@ -300,7 +301,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>tools-and-dependencies</id>
@@ -310,10 +311,10 @@
             <configuration>
               <rules>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
                 </requireJavaVersion>
                 <requireMavenVersion>
-                  <version>[3.8,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <dependencyConvergence/>
               </rules>
@@ -335,7 +336,7 @@
             <!-- Error Prone needs whole classes, and a file with errors analysed up to the data flow. -->
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
-            <!-- JDK 22 and later refuse to run Error Prone without it; earlier ones ignore it. -->
+            <!-- Error Prone refuses to run without it. -->
             <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
             <arg>${error.prone.argument}</arg>
           </compilerArgs>
@@ -355,7 +356,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration>
           <trimStackTrace>false</trimStackTrace>
           <argLine>@{jacoco.agent} ${test.jit} ${test.options}</argLine>
@@ -417,7 +418,7 @@
           <plugin>
             <groupId>org.jacoco</groupId>
             <artifactId>jacoco-maven-plugin</artifactId>
-            <version>0.8.15</version>
+            <version>0.8.16</version>
             <executions>
               <execution>
                 <id>record-coverage</id>

@@ -1,4 +1,4 @@
-# What the scripts of the .deb and the .rpm share. It must have no percent sign, which rpm would expand.
+# What the scripts of the .deb and the .rpm share.
 
 # Exists while the agent is stopped for an upgrade.
 stopped_for_upgrade=/run/flip.stopped-for-upgrade
@@ -18,6 +18,19 @@ is_running() {
     active | activating | reloading) return 0 ;;
     *) return 1 ;;
     esac
+}
+
+# Fails unless the unit would find a Java for this version. An upgrade would otherwise stop an agent that cannot start again.
+require_java() {
+    is_running || return 0
+    (
+        PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+        JAVA_HOME=$(sed -n 's/^[[:space:]]*JAVA_HOME[[:space:]]*=//p' /etc/default/flip 2>/dev/null | tail -n 1 | tr -d '\r' | xargs)
+        export JAVA_HOME
+        find_java
+    ) && return
+    echo "flip was not upgraded, and its agent still runs. The agent takes JAVA_HOME from /etc/default/flip." >&2
+    return 1
 }
 
 # Has the agent hand over, while its jar and scripts are still its own. The arguments are the command that stops a unit.

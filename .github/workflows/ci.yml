@@ -25,7 +25,7 @@ jobs:
         # A change gets --all. The weekly run has a job for each part of --long, so that none comes near the time limit.
         part: >-
           ${{ fromJSON(github.event_name != 'schedule' && '["all"]' ||
-          '["extras", "model", "seeds", "fuzz", "coverage", "elections", "helper", "import", "twin", "guides", "witness", "linger", "night", "packages", "ansible", "year", "kernel", "jdk25"]') }}
+          '["extras", "model", "seeds", "fuzz", "coverage", "elections", "helper", "import", "twin", "guides", "witness", "linger", "night", "packages", "ansible", "year", "kernel"]') }}
     steps:
       - uses: actions/checkout@v5
         with:
@@ -35,10 +35,10 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          # The last one becomes JAVA_HOME.
-          java-version: |
-            25
-            17
+          java-version: 25
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
       # bin/test gets the oldest and the newest Ansible from conda-forge.
       - uses: mamba-org/setup-micromamba@v2
         if: matrix.part == 'ansible'
@@ -46,7 +46,7 @@ jobs:
       - name: Copy the sources for root
         run: sudo cp -R . /srv/flip
       - name: Test
-        run: sudo env "JAVA_HOME=$JAVA_HOME" "JDK25_HOME=$JAVA_HOME_25_X64" "PATH=$PATH" /srv/flip/bin/test ${{ matrix.part != 'all' && '--long ' || '--' }}${{ matrix.part }}
+        run: sudo env "JAVA_HOME=$JAVA_HOME" "PATH=$PATH" /srv/flip/bin/test ${{ matrix.part != 'all' && '--long ' || '--' }}${{ matrix.part }}
       - name: Keep the reports of tests and coverage
         if: ${{ !cancelled() }}
         uses: actions/upload-artifact@v5

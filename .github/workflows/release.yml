@@ -19,7 +19,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
       - name: Install the tools
         run: sudo apt-get update && sudo apt-get install -y --no-install-recommends binutils rpm
       - name: Make the packages

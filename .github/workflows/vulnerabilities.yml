@@ -21,7 +21,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
       - name: List the libraries of the jar
         run: ./mvnw -B -ntp -pl agent/cli -am cyclonedx:makeBom
       - name: Look them up in the OSV database

@@ -164,7 +164,7 @@
         <!-- The class list and the class archive. -Dexec.skip leaves them out. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
-        <version>3.5.1</version>
+        <version>3.8.1</version>
         <executions>
           <execution>
             <id>training-run</id>

@@ -14,7 +14,7 @@ Group: System Environment/Daemons
 Packager: @MAINTAINER@
 BuildArch: noarch
 AutoReqProv: no
-Requires: (java-17-headless or java-21-headless or java-25-headless)
+Requires: java-25-headless
 Requires: coreutils, curl, findutils, grep, iproute, nftables, sed, util-linux
 
 %description
@@ -32,6 +32,7 @@ cp -a "%{staged}"/share/doc/flip/LICENSE "%{staged}"/share/doc/flip/licenses/* %
 
 %pre
 @FUNCTIONS@
+require_java || exit 1
 stop_agent systemctl stop
 
 %preun

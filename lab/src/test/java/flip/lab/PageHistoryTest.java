@@ -20,8 +20,6 @@ class PageHistoryTest {
     @Test
     void theTimeLineShowsOnlyOwnersThatAreKnown(@TempDir Path folder) throws IOException {
         NodeJs.assumeInstalled();
-        // Node 18 loads a .js file as a module only beside such a package.json, and the page has none.
-        Files.writeString(folder.resolve("package.json"), "{\"type\": \"module\"}");
         for (String module : List.of("history.js", "model.js", "format.js")) {
             Files.copy(PAGE.resolve(module), folder.resolve(module));
         }

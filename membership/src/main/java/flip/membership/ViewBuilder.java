@@ -115,46 +115,46 @@ final class ViewBuilder {
     }
 
     private boolean apply(Change change, KnownConfigs knownConfigs) {
-        if (change instanceof Change.Down down) {
-            return isUpAs(down.server(), down.incarnation())
-                    && setState(down.server(), ServerState.State.DOWN, down.incarnation());
-        } else if (change instanceof Change.Up up) {
-            ServerState serverState = serverStates.get(up.server());
-            return serverState != null
-                    && serverState.isBefore(up.incarnation())
-                    && setState(up.server(), ServerState.State.UP, up.incarnation());
-        } else if (change instanceof Change.Leaving leaving) {
-            return markLeaving(leaving);
-        } else if (change instanceof Change.Out out) {
-            ServerState serverState = serverStates.get(out.server());
-            // The view records the incarnation that has ended, and not the new one that proves it.
-            return serverState != null
-                    && serverState.state() == ServerState.State.UP
-                    && serverState.isBefore(out.incarnation())
-                    && setState(out.server(), ServerState.State.OUT, serverState.incarnation());
-        } else if (change instanceof Change.Admit admit) {
-            return admit(admit, knownConfigs);
-        } else if (change instanceof Change.Configure configure) {
-            return knownConfigs
-                    .find(configure.configVersion())
-                    .filter(found -> found.version() > configVersion.version())
-                    .filter(found -> base.hasRoomFor(found.roster()))
-                    // The owners in the base are indexes into its document, so a proposer without that cannot carry
-                    // them over to a new one.
-                    .filter(found -> knownConfigs.inForce(base).isPresent())
-                    .filter(found -> made.isEmpty() || !base.endsGeneration(found))
-                    .map(this::configure)
-                    .isPresent();
-        } else if (change instanceof Change.Renew renew) {
-            return renew(renew);
-        } else if (change instanceof Change.SetConditions set) {
-            return setConditions(set.server(), set.conditions());
-        } else if (change instanceof Change.Exclude exclude) {
-            return isUp(exclude.exclusion().server())
-                    && keptExclusions().size() < View.MAX_EXCLUSIONS
-                    && exclusions.add(exclude.exclusion());
-        }
-        return change instanceof Change.Include include && exclusions.remove(include.exclusion());
+        return switch (change) {
+            case Change.Down down ->
+                isUpAs(down.server(), down.incarnation())
+                        && setState(down.server(), ServerState.State.DOWN, down.incarnation());
+            case Change.Up up -> {
+                ServerState serverState = serverStates.get(up.server());
+                yield serverState != null
+                        && serverState.isBefore(up.incarnation())
+                        && setState(up.server(), ServerState.State.UP, up.incarnation());
+            }
+            case Change.Leaving leaving -> markLeaving(leaving);
+            case Change.Out out -> {
+                ServerState serverState = serverStates.get(out.server());
+                // The view records the incarnation that has ended, and not the new one that proves it.
+                yield serverState != null
+                        && serverState.state() == ServerState.State.UP
+                        && serverState.isBefore(out.incarnation())
+                        && setState(out.server(), ServerState.State.OUT, serverState.incarnation());
+            }
+            case Change.Admit admit -> admit(admit, knownConfigs);
+            case Change.Configure configure ->
+                knownConfigs
+                        .find(configure.configVersion())
+                        .filter(found -> found.version() > configVersion.version())
+                        .filter(found -> base.hasRoomFor(found.roster()))
+                        // The owners in the base are indexes into its document, so a proposer without that cannot carry
+                        // them over to a new one.
+                        .filter(found -> knownConfigs.inForce(base).isPresent())
+                        .filter(found -> made.isEmpty() || !base.endsGeneration(found))
+                        .map(this::configure)
+                        .isPresent();
+            case Change.Renew renew -> renew(renew);
+            case Change.SetConditions set -> setConditions(set.server(), set.conditions());
+            case Change.Exclude exclude ->
+                isUp(exclude.exclusion().server())
+                        && keptExclusions().size() < View.MAX_EXCLUSIONS
+                        && exclusions.add(exclude.exclusion());
+            case Change.Include include -> exclusions.remove(include.exclusion());
+            case Change.Form _ -> false;
+        };
     }
 
     private boolean renew(Change.Renew change) {

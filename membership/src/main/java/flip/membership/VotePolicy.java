@@ -72,30 +72,22 @@ final class VotePolicy {
 
     /** Vote on a change at this moment. */
     Vote of(Moment now, Change change) {
-        if (change instanceof Change.Down down) {
-            return down(now, down);
-        } else if (change instanceof Change.Up up) {
-            return up(now, up);
-        } else if (change instanceof Change.Leaving leaving) {
-            return local.isLeaving(leaving.server(), leaving.incarnation()) ? AGREED : opposed(Reason.NOT_ASKED);
-        } else if (change instanceof Change.Out out) {
-            return out(out);
-        } else if (change instanceof Change.Admit admit) {
-            return admit(now, admit);
-        } else if (change instanceof Change.Configure configure) {
-            return configure(now, configure);
-        } else if (change instanceof Change.SetConditions set) {
-            return self.exclusionRequests().wants(set, self.knownView()) ? AGREED : opposed(Reason.NOT_ASKED);
-        } else if (change instanceof Change.Exclude exclude) {
-            return wants(exclude.exclusion()).orElse(false) ? AGREED : opposed(Reason.NOT_ASKED);
-        } else if (change instanceof Change.Include include) {
-            return wants(include.exclusion()).orElse(true) ? opposed(Reason.NOT_ASKED) : AGREED;
-        } else if (change instanceof Change.Renew) {
-            return castingVote.agreesToRenewal() ? AGREED : opposed(Reason.NOT_ASKED);
-        } else if (change instanceof Change.Form form) {
-            return form(now, form);
-        }
-        throw new AssertionError("no vote on " + change);
+        return switch (change) {
+            case Change.Down down -> down(now, down);
+            case Change.Up up -> up(now, up);
+            case Change.Leaving leaving ->
+                local.isLeaving(leaving.server(), leaving.incarnation()) ? AGREED : opposed(Reason.NOT_ASKED);
+            case Change.Out out -> out(out);
+            case Change.Admit admit -> admit(now, admit);
+            case Change.Configure configure -> configure(now, configure);
+            case Change.SetConditions set ->
+                self.exclusionRequests().wants(set, self.knownView()) ? AGREED : opposed(Reason.NOT_ASKED);
+            case Change.Exclude exclude ->
+                wants(exclude.exclusion()).orElse(false) ? AGREED : opposed(Reason.NOT_ASKED);
+            case Change.Include include -> wants(include.exclusion()).orElse(true) ? opposed(Reason.NOT_ASKED) : AGREED;
+            case Change.Renew _ -> castingVote.agreesToRenewal() ? AGREED : opposed(Reason.NOT_ASKED);
+            case Change.Form form -> form(now, form);
+        };
     }
 
     private Vote down(Moment now, Change.Down down) {

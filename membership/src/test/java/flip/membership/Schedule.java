@@ -9,7 +9,7 @@ final class Schedule {
     private record Due(Moment at, long order, Runnable action) {}
 
     private final PriorityQueue<Due> queue =
-            new PriorityQueue<>(Comparator.comparing(Due::at).thenComparing(Due::order));
+            new PriorityQueue<>(Comparator.comparing(Due::at).thenComparingLong(Due::order));
     private long order;
 
     void at(Moment moment, Runnable action) {

@@ -93,44 +93,43 @@ final class Transcript {
     }
 
     private static String words(Message.Body body, String to) {
-        if (body instanceof Message.Ping) {
-            return "are you there?";
-        } else if (body instanceof Message.Ack ack) {
-            return ack.grant().isGranted()
-                    ? "yes, and you have my grant for " + ack.grant().length().toMillis() + " ms"
-                    : "yes";
-        } else if (body instanceof Message.Relay relay) {
-            String words = words(relay.inner().body(), to);
-            return relay.target().value().equals(to)
-                    ? "from " + relay.inner().header().sender() + ": " + words
-                    : "pass on to " + relay.target() + ": " + words;
-        } else if (body instanceof Message.Prepare prepare) {
-            return "promise ballot "
-                    + prepare.round().ballot()
-                    + (prepare.changes().isEmpty() ? "" : "; shall " + changes(prepare) + "?");
-        } else if (body instanceof Message.Promised promised) {
-            return "promised" + promised.votes().stream().map(Transcript::words).collect(joining());
-        } else if (body instanceof Message.Accept accept) {
-            return "accept view " + words(accept.view());
-        } else if (body instanceof Message.Accepted) {
-            return "accepted";
-        } else if (body instanceof Message.Refused refused) {
-            return "refused, since I promised ballot " + refused.promised();
-        } else if (body instanceof Message.Chosen chosen) {
-            return "view " + chosen.view().epoch() + " is chosen";
-        } else if (body instanceof Message.ViewWanted) {
-            return "which view do you know?";
-        } else if (body instanceof Message.ConfigurationWanted wanted) {
-            return "send me configuration " + wanted.configVersion().version();
-        } else if (body instanceof Message.ConfigurationOffered offered) {
-            return "here is configuration " + offered.configVersion().version();
-        } else if (body instanceof Message.RecoveryAsked asked) {
-            String lost = asked.recovery().lost().toString();
-            return asked.ordered() ? "go on without " + lost : "shall we go on without " + lost + "?";
-        } else if (body instanceof Message.RecoveryAnswered answered) {
-            return answered.refusal().isEmpty() ? "yes" : "no: " + answered.refusal();
-        }
-        return body.toString();
+        return switch (body) {
+            case Message.Ping _ -> "are you there?";
+            case Message.Ack ack ->
+                ack.grant().isGranted()
+                        ? "yes, and you have my grant for "
+                                + ack.grant().length().toMillis() + " ms"
+                        : "yes";
+            case Message.Relay relay -> {
+                String words = words(relay.inner().body(), to);
+                yield relay.target().value().equals(to)
+                        ? "from " + relay.inner().header().sender() + ": " + words
+                        : "pass on to " + relay.target() + ": " + words;
+            }
+            case Message.Prepare prepare -> {
+                yield "promise ballot "
+                        + prepare.round().ballot()
+                        + (prepare.changes().isEmpty() ? "" : "; shall " + changes(prepare) + "?");
+            }
+            case Message.Promised promised ->
+                "promised" + promised.votes().stream().map(Transcript::words).collect(joining());
+            case Message.Accept accept -> "accept view " + words(accept.view());
+            case Message.Accepted _ -> "accepted";
+            case Message.Refused refused -> "refused, since I promised ballot " + refused.promised();
+            case Message.Chosen chosen -> "view " + chosen.view().epoch() + " is chosen";
+            case Message.ViewWanted _ -> "which view do you know?";
+            case Message.ConfigurationWanted wanted ->
+                "send me configuration " + wanted.configVersion().version();
+            case Message.ConfigurationOffered offered ->
+                "here is configuration " + offered.configVersion().version();
+            case Message.RecoveryAsked asked -> {
+                String lost = asked.recovery().lost().toString();
+                yield asked.ordered() ? "go on without " + lost : "shall we go on without " + lost + "?";
+            }
+            case Message.RecoveryAnswered answered ->
+                answered.refusal().isEmpty() ? "yes" : "no: " + answered.refusal();
+            default -> body.toString();
+        };
     }
 
     private static String changes(Message.Prepare prepare) {
@@ -138,20 +137,16 @@ final class Transcript {
     }
 
     private static String words(Change change) {
-        if (change instanceof Change.Up up) {
-            return up.server() + " come up as " + up.incarnation().number();
-        } else if (change instanceof Change.Down down) {
-            return down.server() + " go down";
-        } else if (change instanceof Change.Out out) {
-            return out.server() + " go out";
-        } else if (change instanceof Change.Admit admit) {
-            return "the new disk of " + admit.server() + " be let in";
-        } else if (change instanceof Change.Configure configure) {
-            return "configuration " + configure.configVersion().version() + " come into force";
-        } else if (change instanceof Change.Form) {
-            return "we form a cluster";
-        }
-        return change.toString();
+        return switch (change) {
+            case Change.Up up -> up.server() + " come up as " + up.incarnation().number();
+            case Change.Down down -> down.server() + " go down";
+            case Change.Out out -> out.server() + " go out";
+            case Change.Admit admit -> "the new disk of " + admit.server() + " be let in";
+            case Change.Configure configure ->
+                "configuration " + configure.configVersion().version() + " come into force";
+            case Change.Form _ -> "we form a cluster";
+            default -> change.toString();
+        };
     }
 
     private static String words(Vote vote) {

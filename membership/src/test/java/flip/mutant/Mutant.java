@@ -89,7 +89,7 @@ public final class Mutant {
     /** Runs code with the mistake. All classes of flip are loaded anew for that. */
     public <T> T run(Code<T> code) {
         try {
-            return copy(code, new MutantLoader(COMPILED.computeIfAbsent(edits, unused -> classFiles())))
+            return copy(code, new MutantLoader(COMPILED.computeIfAbsent(edits, _ -> classFiles())))
                     .get();
         } catch (IOException | ClassNotFoundException e) {
             throw new IllegalArgumentException("the code captures something that cannot be serialized", e);
@@ -103,7 +103,7 @@ public final class Mutant {
      * @throws AssertionError if a text does not occur exactly once
      */
     public void checkQuotes() {
-        var unused = changedSources();
+        var _ = changedSources();
     }
 
     /** Returns the text of each changed class, by the path of its original. */

@@ -186,58 +186,45 @@ public final class Node {
     }
 
     private void handle(Moment now, Event event, World world) {
-        if (event instanceof Event.Received received) {
-            effects.addAll(membership.received(now, received.message()));
-        } else if (event instanceof Event.Ticked && !membership.wakeAt().isAfter(now)) {
+        switch (event) {
+            case Event.Received received -> effects.addAll(membership.received(now, received.message()));
             // A tick that comes earlier than the membership wanted is for the reconciler.
-            effects.addAll(membership.tick(now));
-        } else if (event instanceof Event.Persisted persisted) {
-            persisted(now, persisted.number());
-        } else if (event instanceof Event.RunEnded end) {
-            reconciler.runEnded(now, end.run(), end.runOutcome());
-        } else if (event instanceof Event.Reported reported) {
-            reported.reports().forEach(each -> handle(now, each, world));
-        } else if (event instanceof Event.ContactsFound contacts) {
-            effects.addAll(membership.shareContacts(now, contacts.text()));
-        } else if (event instanceof Event.SendReport send) {
-            effects.addAll(membership.report(now, send.to(), send.report()));
-        } else if (event instanceof Event.LinksProbed probed) {
-            linksProbed(now, probed.results());
-            reconciler.links().takeRouterQueries().forEach(world::askRouter);
-        } else if (event instanceof Event.RouterQueried queried) {
-            reconciler.links().routerQueried(queried.interfaceName(), queried.answeredBy());
-        } else if (event instanceof Event.Contested contested) {
-            reconciler.contested(now, contested, snapshot(now));
-        } else if (event instanceof Event.DriverStarted started) {
-            if (startingDrivers.remove(started.driver()) && startingDrivers.isEmpty()) {
-                effects.addAll(membership.ready(now));
+            case Event.Ticked _ when !membership.wakeAt().isAfter(now) -> effects.addAll(membership.tick(now));
+            case Event.Persisted persisted -> persisted(now, persisted.number());
+            case Event.RunEnded end -> reconciler.runEnded(now, end.run(), end.runOutcome());
+            case Event.Reported reported -> reported.reports().forEach(each -> handle(now, each, world));
+            case Event.ContactsFound contacts -> effects.addAll(membership.shareContacts(now, contacts.text()));
+            case Event.SendReport send -> effects.addAll(membership.report(now, send.to(), send.report()));
+            case Event.LinksProbed probed -> {
+                linksProbed(now, probed.results());
+                reconciler.links().takeRouterQueries().forEach(world::askRouter);
             }
-        } else if (event instanceof Event.DriverReady ready) {
-            reconciler.lastWill().ready(ready.driver());
-        } else if (event instanceof Event.DriverEnded gone) {
-            driverEnded(now, gone.driver());
-        } else if (event instanceof Event.WillTakenBack back) {
-            reconciler.lastWillTakenBack(back.driver());
-        } else if (event instanceof Event.WitnessAnswered witness) {
-            effects.addAll(membership.witnessAnswered(now, witness.answer()));
-        } else if (event instanceof Event.CarrierChanged carrier) {
-            effects.addAll(membership.carrierChanged(now, carrier.isMissing(), carrier.isCutOff()));
-        } else if (event instanceof Event.LeaderReturned) {
-            comeUpEarly(now, world);
-        } else if (event instanceof Event.ClockJumped) {
-            reconciler.clockJumped(now);
-            effects.addAll(membership.clockJumped(now));
-        } else if (event instanceof Event.ConfigRead file) {
-            read(file.text(), world).ifPresent(membership::fileRead);
-        } else if (event instanceof Event.Propose proposal) {
-            read(proposal.text(), world)
-                    .ifPresent(next -> effects.addAll(membership.propose(now, next, proposal.base())));
-        } else if (event instanceof Event.Recover recover) {
-            effects.addAll(membership.recover(now, recover.lost(), recover.above()));
-        } else if (event instanceof Event.Leave || event instanceof Event.LeaveAtOnce) {
-            leave(now, event instanceof Event.Leave);
-        } else {
-            reconciler.reported(now, event);
+            case Event.RouterQueried queried ->
+                reconciler.links().routerQueried(queried.interfaceName(), queried.answeredBy());
+            case Event.Contested contested -> reconciler.contested(now, contested, snapshot(now));
+            case Event.DriverStarted started -> {
+                if (startingDrivers.remove(started.driver()) && startingDrivers.isEmpty()) {
+                    effects.addAll(membership.ready(now));
+                }
+            }
+            case Event.DriverReady ready -> reconciler.lastWill().ready(ready.driver());
+            case Event.DriverEnded gone -> driverEnded(now, gone.driver());
+            case Event.WillTakenBack back -> reconciler.lastWillTakenBack(back.driver());
+            case Event.WitnessAnswered witness -> effects.addAll(membership.witnessAnswered(now, witness.answer()));
+            case Event.CarrierChanged carrier ->
+                effects.addAll(membership.carrierChanged(now, carrier.isMissing(), carrier.isCutOff()));
+            case Event.LeaderReturned _ -> comeUpEarly(now, world);
+            case Event.ClockJumped _ -> {
+                reconciler.clockJumped(now);
+                effects.addAll(membership.clockJumped(now));
+            }
+            case Event.ConfigRead file -> read(file.text(), world).ifPresent(membership::fileRead);
+            case Event.Propose proposal ->
+                read(proposal.text(), world)
+                        .ifPresent(next -> effects.addAll(membership.propose(now, next, proposal.base())));
+            case Event.Recover recover -> effects.addAll(membership.recover(now, recover.lost(), recover.above()));
+            case Event.Leave _, Event.LeaveAtOnce _ -> leave(now, event instanceof Event.Leave);
+            default -> reconciler.reported(now, event);
         }
     }
 

@@ -12,7 +12,6 @@ import flip.systems.catalog.SystemSpec;
 import flip.systems.event.Event;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -105,7 +104,7 @@ final class AgentShutdown {
     }
 
     private void schedule(long millis, Runnable task) {
-        Future<?> unused = timer.schedule(task, millis, TimeUnit.MILLISECONDS);
+        var _ = timer.schedule(task, millis, TimeUnit.MILLISECONDS);
     }
 
     /** Cancels all time limits, because the agent has left. */

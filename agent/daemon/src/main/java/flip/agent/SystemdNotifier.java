@@ -95,7 +95,7 @@ final class SystemdNotifier {
     void ready(ScheduledExecutorService nodeLoop, Supplier<StatusReport> status) {
         if (socket.isPresent()) {
             sender.execute(() -> send("READY=1"));
-            Future<?> unused = nodeLoop.scheduleWithFixedDelay(
+            Future<?> _ = nodeLoop.scheduleWithFixedDelay(
                     () -> queueHeartbeat(status), 0, period.toMillis(), TimeUnit.MILLISECONDS);
         }
     }

@@ -41,7 +41,7 @@ class FailingTaskTest {
                     .ignoreExceptionsInstanceOf(IOException.class)
                     .until(() -> get("/v1/status").contains("healthy"));
 
-            Future<?> unused = Threads.schedule(Duration.ZERO, () -> {
+            Future<?> _ = Threads.schedule(Duration.ZERO, () -> {
                 throw new IllegalStateException("on purpose");
             });
 

@@ -28,6 +28,7 @@ public record Netns(String name) {
         return new Netns(name);
     }
 
+    @SuppressWarnings("MixedMutabilityReturnType")
     static List<Netns> all() {
         if (!Files.isDirectory(FOLDER)) {
             return List.of();

@@ -161,7 +161,7 @@ public final class Proxies {
      */
     public List<CompletableFuture<Boolean>> download(String address, int count) {
         return IntStream.range(0, count)
-                .mapToObj(unused -> new Session().download(address))
+                .mapToObj(_ -> new Session().download(address))
                 .toList();
     }
 

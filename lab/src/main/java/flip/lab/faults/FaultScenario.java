@@ -55,6 +55,7 @@ record FaultScenario(
     }
 
     /** Requirements for one program. There are none for others than flip. */
+    @SuppressWarnings("MixedMutabilityReturnType")
     List<Requirement> requirements(Setup setup) {
         if (!setup.isFlip()) {
             return List.of();

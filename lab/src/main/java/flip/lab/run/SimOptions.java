@@ -184,7 +184,7 @@ final class SimOptions {
                 "--timing needs %s numbers with commas between, not %s",
                 TIMINGS,
                 Joiner.on(',').join(timing));
-        Swarm unused = swarm(); // Refuses timings that do not fit together.
+        var _ = swarm(); // Refuses timings that do not fit together.
     }
 
     boolean help() {

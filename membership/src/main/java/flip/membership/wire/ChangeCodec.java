@@ -38,48 +38,58 @@ final class ChangeCodec {
     private ChangeCodec() {}
 
     private static void write(WireWriter out, Change change) {
-        if (change instanceof Change.Down down) {
-            out.octet(DOWN);
-            out.id(down.server());
-            ViewCodec.writeIncarnation(out, down.incarnation());
-        } else if (change instanceof Change.Up up) {
-            out.octet(UP);
-            out.id(up.server());
-            ViewCodec.writeIncarnation(out, up.incarnation());
-        } else if (change instanceof Change.Leaving leaving) {
-            out.octet(LEAVING);
-            out.id(leaving.server());
-            ViewCodec.writeIncarnation(out, leaving.incarnation());
-        } else if (change instanceof Change.Out gone) {
-            out.octet(OUT);
-            out.id(gone.server());
-            ViewCodec.writeIncarnation(out, gone.incarnation());
-        } else if (change instanceof Change.Admit admit) {
-            out.octet(ADMIT);
-            out.id(admit.server());
-            out.fixed(admit.formerIdentity());
-            out.fixed(admit.identity());
-        } else if (change instanceof Change.Configure configure) {
-            out.octet(CONFIGURE);
-            ViewCodec.writeConfigVersion(out, configure.configVersion());
-        } else if (change instanceof Change.Exclude exclude) {
-            out.octet(EXCLUDE);
-            ViewCodec.writeExclusion(out, exclude.exclusion());
-        } else if (change instanceof Change.Include include) {
-            out.octet(INCLUDE);
-            ViewCodec.writeExclusion(out, include.exclusion());
-        } else if (change instanceof Change.SetConditions set) {
-            out.octet(SET_CONDITIONS);
-            out.id(set.server());
-            ConditionCodec.write(out, set.conditions());
-        } else if (change instanceof Change.Renew renew) {
-            out.octet(RENEW);
-            out.number(renew.generation());
-        } else if (change instanceof Change.Form form) {
-            out.octet(FORM);
-            ViewCodec.writeConfigVersion(out, form.configVersion());
-        } else {
-            throw new AssertionError("a change without an encoding: " + change);
+        switch (change) {
+            case Change.Down down -> {
+                out.octet(DOWN);
+                out.id(down.server());
+                ViewCodec.writeIncarnation(out, down.incarnation());
+            }
+            case Change.Up up -> {
+                out.octet(UP);
+                out.id(up.server());
+                ViewCodec.writeIncarnation(out, up.incarnation());
+            }
+            case Change.Leaving leaving -> {
+                out.octet(LEAVING);
+                out.id(leaving.server());
+                ViewCodec.writeIncarnation(out, leaving.incarnation());
+            }
+            case Change.Out gone -> {
+                out.octet(OUT);
+                out.id(gone.server());
+                ViewCodec.writeIncarnation(out, gone.incarnation());
+            }
+            case Change.Admit admit -> {
+                out.octet(ADMIT);
+                out.id(admit.server());
+                out.fixed(admit.formerIdentity());
+                out.fixed(admit.identity());
+            }
+            case Change.Configure configure -> {
+                out.octet(CONFIGURE);
+                ViewCodec.writeConfigVersion(out, configure.configVersion());
+            }
+            case Change.Exclude exclude -> {
+                out.octet(EXCLUDE);
+                ViewCodec.writeExclusion(out, exclude.exclusion());
+            }
+            case Change.Include include -> {
+                out.octet(INCLUDE);
+                ViewCodec.writeExclusion(out, include.exclusion());
+            }
+            case Change.SetConditions set -> {
+                out.octet(SET_CONDITIONS);
+                out.id(set.server());
+                ConditionCodec.write(out, set.conditions());
+            }
+            case Change.Renew renew -> {
+                out.octet(RENEW);
+                out.number(renew.generation());
+            }
+            case Change.Form form -> {
+                out.octet(FORM);
+                ViewCodec.writeConfigVersion(out, form.configVersion());
+            }
         }
     }
 
@@ -107,17 +117,17 @@ final class ChangeCodec {
     }
 
     private static void writeVote(WireWriter out, Vote vote) {
-        if (vote instanceof Vote.Agreed) {
-            out.octet(AGREED);
-        } else if (vote instanceof Vote.NotYet notYet) {
-            out.octet(NOT_YET);
-            out.duration(notYet.in());
-            out.octet(REASONS.indexOf(notYet.reason()));
-        } else if (vote instanceof Vote.Opposed opposed) {
-            out.octet(OPPOSED);
-            out.octet(REASONS.indexOf(opposed.reason()));
-        } else {
-            throw new AssertionError("a vote without an encoding: " + vote);
+        switch (vote) {
+            case Vote.Agreed _ -> out.octet(AGREED);
+            case Vote.NotYet notYet -> {
+                out.octet(NOT_YET);
+                out.duration(notYet.in());
+                out.octet(REASONS.indexOf(notYet.reason()));
+            }
+            case Vote.Opposed opposed -> {
+                out.octet(OPPOSED);
+                out.octet(REASONS.indexOf(opposed.reason()));
+            }
         }
     }
 

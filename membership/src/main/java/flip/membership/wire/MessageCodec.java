@@ -132,73 +132,40 @@ final class MessageCodec {
     }
 
     private static int kind(Message.Body body) {
-        // Frequent kinds come first. This version of Java has no pattern switch.
-        if (body instanceof Message.Ping) {
-            return PING;
-        } else if (body instanceof Message.Ack) {
-            return ACK;
-        } else if (body instanceof Message.Relay) {
-            return RELAY;
-        } else if (body instanceof Message.Prepare) {
-            return PREPARE;
-        } else if (body instanceof Message.Promised) {
-            return PROMISED;
-        } else if (body instanceof Message.Accept) {
-            return ACCEPT;
-        } else if (body instanceof Message.Accepted) {
-            return ACCEPTED;
-        } else if (body instanceof Message.Refused) {
-            return REFUSED;
-        } else if (body instanceof Message.Chosen) {
-            return CHOSEN;
-        } else if (body instanceof Message.ViewWanted) {
-            return VIEW_WANTED;
-        } else if (body instanceof Message.ConfigurationWanted) {
-            return CONFIGURATION_WANTED;
-        } else if (body instanceof Message.ConfigurationOffered) {
-            return CONFIGURATION_OFFERED;
-        } else if (body instanceof Message.ExclusionRequest) {
-            return EXCLUSION_REQUEST;
-        } else if (body instanceof Message.RecoveryAsked) {
-            return RECOVERY_ASKED;
-        } else if (body instanceof Message.RecoveryAnswered) {
-            return RECOVERY_ANSWERED;
-        } else if (body instanceof Message.LastWill) {
-            return LAST_WILL;
-        } else if (body instanceof Message.Contacts) {
-            return CONTACTS;
-        } else if (body instanceof Message.LinkReport) {
-            return LINK_REPORT;
-        } else if (body instanceof Message.RouterReport) {
-            return ROUTER_REPORT;
-        } else if (body instanceof Message.KeysWanted) {
-            return KEYS_WANTED;
-        } else if (body instanceof Message.KeysOffered) {
-            return KEYS_OFFERED;
-        } else if (body instanceof Message.ValidationRequest) {
-            return VALIDATION_REQUEST;
-        } else if (body instanceof Message.ValidationResult) {
-            return VALIDATION_RESULT;
-        } else if (body instanceof Message.StateRefused) {
-            return STATE_REFUSED;
-        } else if (body instanceof Message.PingReport) {
-            return PING_REPORT;
-        } else if (body instanceof Message.PathTest) {
-            return PATH_TEST;
-        } else if (body instanceof Message.PathTestAnswer) {
-            return PATH_TEST_ANSWER;
-        } else if (body instanceof Message.LastServed) {
-            return LAST_SERVED;
-        } else if (body instanceof Message.Acquired) {
-            return ACQUIRED;
-        } else if (body instanceof Message.WitnessTested) {
-            return WITNESS_TESTED;
-        } else if (body instanceof Message.Lingering) {
-            return LINGERING;
-        } else if (body instanceof Message.Unknown unknown) {
-            return unknown.kind();
-        }
-        throw new AssertionError("a message without an encoding: " + body);
+        return switch (body) {
+            case Message.Ping _ -> PING;
+            case Message.Ack _ -> ACK;
+            case Message.Relay _ -> RELAY;
+            case Message.Prepare _ -> PREPARE;
+            case Message.Promised _ -> PROMISED;
+            case Message.Accept _ -> ACCEPT;
+            case Message.Accepted _ -> ACCEPTED;
+            case Message.Refused _ -> REFUSED;
+            case Message.Chosen _ -> CHOSEN;
+            case Message.ViewWanted _ -> VIEW_WANTED;
+            case Message.ConfigurationWanted _ -> CONFIGURATION_WANTED;
+            case Message.ConfigurationOffered _ -> CONFIGURATION_OFFERED;
+            case Message.ExclusionRequest _ -> EXCLUSION_REQUEST;
+            case Message.RecoveryAsked _ -> RECOVERY_ASKED;
+            case Message.RecoveryAnswered _ -> RECOVERY_ANSWERED;
+            case Message.LastWill _ -> LAST_WILL;
+            case Message.Contacts _ -> CONTACTS;
+            case Message.LinkReport _ -> LINK_REPORT;
+            case Message.RouterReport _ -> ROUTER_REPORT;
+            case Message.KeysWanted _ -> KEYS_WANTED;
+            case Message.KeysOffered _ -> KEYS_OFFERED;
+            case Message.ValidationRequest _ -> VALIDATION_REQUEST;
+            case Message.ValidationResult _ -> VALIDATION_RESULT;
+            case Message.StateRefused _ -> STATE_REFUSED;
+            case Message.PingReport _ -> PING_REPORT;
+            case Message.PathTest _ -> PATH_TEST;
+            case Message.PathTestAnswer _ -> PATH_TEST_ANSWER;
+            case Message.LastServed _ -> LAST_SERVED;
+            case Message.Acquired _ -> ACQUIRED;
+            case Message.WitnessTested _ -> WITNESS_TESTED;
+            case Message.Lingering _ -> LINGERING;
+            case Message.Unknown unknown -> unknown.kind();
+        };
     }
 
     private static void writeBody(WireWriter out, Message.Body body) {

@@ -134,7 +134,7 @@ public record Order(Kind kind, String server, String system, String group, Metad
             throw new IllegalArgumentException("an order to " + kind + " lacks a name, or has one too many");
         }
         if (hasServer) {
-            ServerId unused = new ServerId(server); // The constructor refuses an invalid id.
+            var _ = new ServerId(server); // The constructor refuses an invalid id.
         }
     }
 

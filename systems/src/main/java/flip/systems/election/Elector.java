@@ -105,23 +105,18 @@ public final class Elector {
     }
 
     private void handle(Moment now, ElectionEvent event) {
-        if (event instanceof ElectionEvent.Requested line) {
-            sessions.requested(now, line.connection(), line.request(), maxRefs());
-        } else if (event instanceof ElectionEvent.NodeAnswered answer) {
-            nodeChanged(now, answer.state());
-            sessions.nodeAnswered(now, node);
-        } else if (event instanceof ElectionEvent.NodeChanged change) {
-            nodeChanged(now, change.state());
-        } else if (event instanceof ElectionEvent.Received received) {
-            receive(now, received.packet());
-        } else if (event instanceof ElectionEvent.Connected connected) {
-            sessions.connected(connected.connection(), connected.peer());
-        } else if (event instanceof ElectionEvent.Disconnected gone) {
-            sessions.disconnected(now, gone.connection());
-        } else if (event instanceof ElectionEvent.Exited exit) {
-            locks.exited(now, exit.connection());
-        } else {
-            tick(now);
+        switch (event) {
+            case ElectionEvent.Requested line -> sessions.requested(now, line.connection(), line.request(), maxRefs());
+            case ElectionEvent.NodeAnswered answer -> {
+                nodeChanged(now, answer.state());
+                sessions.nodeAnswered(now, node);
+            }
+            case ElectionEvent.NodeChanged change -> nodeChanged(now, change.state());
+            case ElectionEvent.Received received -> receive(now, received.packet());
+            case ElectionEvent.Connected connected -> sessions.connected(connected.connection(), connected.peer());
+            case ElectionEvent.Disconnected gone -> sessions.disconnected(now, gone.connection());
+            case ElectionEvent.Exited exit -> locks.exited(now, exit.connection());
+            default -> tick(now);
         }
     }
 

@@ -81,48 +81,57 @@ public final class PacketCodec {
 
     private static void write(WireWriter out, Update update) {
 
-        if (update instanceof Update.Claim claim) {
-            out.octet(CLAIM);
-            writePath(out, claim.path());
-            out.number(claim.ticket());
-            writeCandidacy(out, claim.candidacy());
-            out.number(claim.token());
-            out.number(claim.formerToken());
-            out.flag(claim.canServe());
-            out.number(claim.waited().toMillis());
-            out.signed(claim.knownToken());
-        } else if (update instanceof Update.Grant grant) {
-            out.octet(GRANT);
-            out.number(grant.ticket());
-            out.number(grant.token());
-        } else if (update instanceof Update.Announce announce) {
-            out.octet(ANNOUNCE);
-            writePath(out, announce.path());
-            out.number(Leader.tokenOf(announce.leader()));
-            announce.leader().ifPresent(leader -> writeLeader(out, leader));
-        } else if (update instanceof Update.Withdraw withdraw) {
-            out.octet(WITHDRAW);
-            writePath(out, withdraw.path());
-        } else if (update instanceof Update.Store store) {
-            out.octet(STORE);
-            writePath(out, store.path());
-            out.number(store.lock().map(LockRecord::token).orElse(Leader.VACANT));
-            store.lock().ifPresent(lock -> writeLock(out, lock));
-        } else if (update instanceof Update.Synced synced) {
-            out.octet(SYNCED);
-            out.number(synced.unknownPermitsFor().toNanos());
-        } else if (update instanceof Update.Deny deny) {
-            out.octet(DENY);
-            out.number(deny.ticket());
-        } else if (update instanceof Update.Resign resign) {
-            out.octet(RESIGN);
-            writePath(out, resign.path());
-            out.number(resign.token());
-        } else {
-            Update.Reported report = (Update.Reported) update;
-            out.octet(REPORTED);
-            out.flag(report.unknownPermitsFor().isPresent());
-            report.unknownPermitsFor().ifPresent(it -> out.number(it.toNanos()));
+        switch (update) {
+            case Update.Claim claim -> {
+                out.octet(CLAIM);
+                writePath(out, claim.path());
+                out.number(claim.ticket());
+                writeCandidacy(out, claim.candidacy());
+                out.number(claim.token());
+                out.number(claim.formerToken());
+                out.flag(claim.canServe());
+                out.number(claim.waited().toMillis());
+                out.signed(claim.knownToken());
+            }
+            case Update.Grant grant -> {
+                out.octet(GRANT);
+                out.number(grant.ticket());
+                out.number(grant.token());
+            }
+            case Update.Announce announce -> {
+                out.octet(ANNOUNCE);
+                writePath(out, announce.path());
+                out.number(Leader.tokenOf(announce.leader()));
+                announce.leader().ifPresent(leader -> writeLeader(out, leader));
+            }
+            case Update.Withdraw withdraw -> {
+                out.octet(WITHDRAW);
+                writePath(out, withdraw.path());
+            }
+            case Update.Store store -> {
+                out.octet(STORE);
+                writePath(out, store.path());
+                out.number(store.lock().map(LockRecord::token).orElse(Leader.VACANT));
+                store.lock().ifPresent(lock -> writeLock(out, lock));
+            }
+            case Update.Synced synced -> {
+                out.octet(SYNCED);
+                out.number(synced.unknownPermitsFor().toNanos());
+            }
+            case Update.Deny deny -> {
+                out.octet(DENY);
+                out.number(deny.ticket());
+            }
+            case Update.Resign resign -> {
+                out.octet(RESIGN);
+                writePath(out, resign.path());
+                out.number(resign.token());
+            }
+            case Update.Reported report -> {
+                out.octet(REPORTED);
+                out.flag(report.unknownPermitsFor().isPresent());
+                report.unknownPermitsFor().ifPresent(it -> out.number(it.toNanos()));
+            }
         }
     }
 

@@ -218,14 +218,11 @@ final class ReconcilerFixture {
         notices.clear();
         List<String> words = new ArrayList<>();
         for (Action action : reconciler.reconcile(now, snapshot())) {
-            if (action instanceof Action.Publish tell) {
-                notices.add(tell.notice());
-            } else if (action instanceof Action.ReportProgress report) {
-                progress = report.progress();
-            } else if (action instanceof Action.Await await) {
-                awaited = await.servers();
-            } else {
-                words.add(describe(action));
+            switch (action) {
+                case Action.Publish tell -> notices.add(tell.notice());
+                case Action.ReportProgress report -> progress = report.progress();
+                case Action.Await await -> awaited = await.servers();
+                default -> words.add(describe(action));
             }
         }
         return words;

@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -243,7 +242,7 @@ public final class AlertHook implements AutoCloseable {
 
     private synchronized void schedule(Duration delay, Runnable task) {
         if (!executor.isShutdown()) {
-            Future<?> unused = executor.schedule(task, delay.toMillis(), TimeUnit.MILLISECONDS);
+            var _ = executor.schedule(task, delay.toMillis(), TimeUnit.MILLISECONDS);
         }
     }
 

@@ -116,7 +116,7 @@ public final class DefaultAdminService implements AdminService {
 
     public void attach(EventJournal file) {
         events = Optional.of(file);
-        Subscription unused = file.subscribe(moves); // For the life of the agent.
+        var _ = file.subscribe(moves); // For the life of the agent.
     }
 
     @Override

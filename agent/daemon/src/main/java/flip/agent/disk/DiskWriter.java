@@ -153,7 +153,7 @@ public final class DiskWriter implements AutoCloseable {
                 thread.shutdown();
             }
         }
-        boolean unused = Uninterruptibles.awaitTerminationUninterruptibly(thread, limit);
+        var _ = Uninterruptibles.awaitTerminationUninterruptibly(thread, limit);
         synchronized (this) {
             thread.shutdown();
             return unwritten.isEmpty();
@@ -161,7 +161,7 @@ public final class DiskWriter implements AutoCloseable {
     }
 
     private void writeAfter(Duration pause) {
-        Future<?> unused = thread.schedule(() -> write(pause), pause.toNanos(), TimeUnit.NANOSECONDS);
+        Future<?> _ = thread.schedule(() -> write(pause), pause.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private void write(Duration waited) {

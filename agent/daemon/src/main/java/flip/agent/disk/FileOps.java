@@ -42,7 +42,7 @@ interface FileOps {
 
     /**
      * Takes all rights to a file from other users. Fails for a link. This goes through the folder, because the view of
-     * {@link Files} follows a link on JDK 25, despite {@code NOFOLLOW_LINKS}.
+     * {@link Files} follows a link, despite {@code NOFOLLOW_LINKS}.
      */
     static void makePrivate(Path file) throws IOException {
         Path folder = file.toAbsolutePath().resolveSibling("");

@@ -20,7 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -233,7 +232,7 @@ public final class DriverRegistry implements AutoCloseable {
     private Supervisor<Driver> create(String name) {
         FallbackRelease fallback = new FallbackRelease(
                 task -> {
-                    Future<?> unused = threads.schedule(Duration.ZERO, task);
+                    var _ = threads.schedule(Duration.ZERO, task);
                 },
                 task -> supervisorOf(name).update(it -> task.run()));
         Driver driver = new Driver(name, timeouts.reply(), fallback);

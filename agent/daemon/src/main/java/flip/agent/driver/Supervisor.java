@@ -229,7 +229,7 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
         nextStep.set(due);
         if (starts && startNanos - now <= 0) {
             isLaunching = true;
-            Future<?> unused = threads.schedule(Duration.ZERO, this::startProcess);
+            Future<?> _ = threads.schedule(Duration.ZERO, this::startProcess);
         }
     }
 
@@ -271,7 +271,7 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
         if (atOnce) {
             kill();
         } else {
-            Future<?> unused = threads.schedule(timeouts.exit(), () -> which.ifPresent(DriverProcess::kill));
+            Future<?> _ = threads.schedule(timeouts.exit(), () -> which.ifPresent(DriverProcess::kill));
         }
     }
 

@@ -48,30 +48,27 @@ final class DumpLineCodec {
     }
 
     static void write(Object value, PrintWriter out) {
-        if (value instanceof Message message) {
-            writeHex(Wire.encode(message), out);
-        } else if (value instanceof PersistentState state) {
-            writeHex(Wire.encodeState(state), out);
-        } else if (value instanceof Handoff handoff) {
-            writeHex(Wire.encodeHandoff(handoff), out);
-        } else if (value instanceof Duration duration) {
-            out.print(duration.toNanos());
-        } else if (value instanceof Record) {
-            out.print(name(value.getClass()));
-            for (RecordComponent each : COMPONENTS.computeIfAbsent(value.getClass(), Class::getRecordComponents)) {
-                out.print(' ');
-                write(component(value, each), out);
+        switch (value) {
+            case Message message -> writeHex(Wire.encode(message), out);
+            case PersistentState state -> writeHex(Wire.encodeState(state), out);
+            case Handoff handoff -> writeHex(Wire.encodeHandoff(handoff), out);
+            case Duration duration -> out.print(duration.toNanos());
+            case Record _ -> {
+                out.print(name(value.getClass()));
+                for (RecordComponent each : COMPONENTS.computeIfAbsent(value.getClass(), Class::getRecordComponents)) {
+                    out.print(' ');
+                    write(component(value, each), out);
+                }
             }
-        } else if (value instanceof Optional<?> optional) {
-            write(optional.stream().toList(), out);
-        } else if (value instanceof Collection<?> all) {
-            out.print(all.size());
-            for (Object each : all) {
-                out.print(' ');
-                write(each, out);
+            case Optional<?> optional -> write(optional.stream().toList(), out);
+            case Collection<?> all -> {
+                out.print(all.size());
+                for (Object each : all) {
+                    out.print(' ');
+                    write(each, out);
+                }
             }
-        } else {
-            out.print(URLEncoder.encode(value.toString(), StandardCharsets.UTF_8));
+            default -> out.print(URLEncoder.encode(value.toString(), StandardCharsets.UTF_8));
         }
     }
 

@@ -22,34 +22,37 @@ final class EventEncoder {
 
     static byte[] encode(ClientEvent event) {
         JsonObject json;
-        if (event instanceof ClientEvent.Permit permit) {
-            json = event("permit", "n", permit.n());
-        } else if (event instanceof ClientEvent.Wait wait) {
-            json = event("wait", "n", wait.n());
-            json.addProperty("reason", Ascii.toLowerCase(wait.reason().name()));
-            json.addProperty("message", describe(wait.reason()));
-        } else if (event instanceof ClientEvent.Selected selected) {
-            json = event("selected", "ref", selected.ref());
-            json.addProperty("token", Long.toString(selected.token()));
-        } else if (event instanceof ClientEvent.Changed changed) {
-            json = event("changed", "ref", changed.ref());
-            json.add("leader", changed.leader().map(EventEncoder::leader).orElse(null));
-        } else if (event instanceof ClientEvent.Resign resign) {
-            json = event("resign", "ref", resign.ref());
-            json.addProperty("reason", Ascii.toLowerCase(resign.reason().name()));
-            json.addProperty("message", describe(resign.reason().endReason()));
-        } else if (event instanceof ClientEvent.Left left) {
-            json = event("left", "ref", left.ref());
-        } else {
-            ClientEvent.Refused refused = (ClientEvent.Refused) event;
-            String code = switch (refused.refusal()) {
-                case TOO_MANY_REFS -> "limit";
-                case LOST -> "lost";
-                default -> "invalid";
-            };
-            json = error(Optional.of(refused.ref()), code, describe(refused));
-            if (refused.refusal() == ClientEvent.Refusal.BAD_TTL) {
-                json.addProperty("max_ttl", seconds(refused.bound()));
+        switch (event) {
+            case ClientEvent.Permit permit -> json = event("permit", "n", permit.n());
+            case ClientEvent.Wait wait -> {
+                json = event("wait", "n", wait.n());
+                json.addProperty("reason", Ascii.toLowerCase(wait.reason().name()));
+                json.addProperty("message", describe(wait.reason()));
+            }
+            case ClientEvent.Selected selected -> {
+                json = event("selected", "ref", selected.ref());
+                json.addProperty("token", Long.toString(selected.token()));
+            }
+            case ClientEvent.Changed changed -> {
+                json = event("changed", "ref", changed.ref());
+                json.add("leader", changed.leader().map(EventEncoder::leader).orElse(null));
+            }
+            case ClientEvent.Resign resign -> {
+                json = event("resign", "ref", resign.ref());
+                json.addProperty("reason", Ascii.toLowerCase(resign.reason().name()));
+                json.addProperty("message", describe(resign.reason().endReason()));
+            }
+            case ClientEvent.Left left -> json = event("left", "ref", left.ref());
+            case ClientEvent.Refused refused -> {
+                String code = switch (refused.refusal()) {
+                    case TOO_MANY_REFS -> "limit";
+                    case LOST -> "lost";
+                    default -> "invalid";
+                };
+                json = error(Optional.of(refused.ref()), code, describe(refused));
+                if (refused.refusal() == ClientEvent.Refusal.BAD_TTL) {
+                    json.addProperty("max_ttl", seconds(refused.bound()));
+                }
             }
         }
         return line(json);

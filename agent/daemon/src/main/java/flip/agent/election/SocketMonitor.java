@@ -57,7 +57,7 @@ final class SocketMonitor implements AutoCloseable {
     /** Starts the periodic checks. */
     void start() {
         long millis = CHECK_INTERVAL.toMillis();
-        Future<?> unused = scheduler.scheduleWithFixedDelay(this::check, millis, millis, TimeUnit.MILLISECONDS);
+        Future<?> _ = scheduler.scheduleWithFixedDelay(this::check, millis, millis, TimeUnit.MILLISECONDS);
     }
 
     Path path() {

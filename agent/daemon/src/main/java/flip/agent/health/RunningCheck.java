@@ -68,8 +68,7 @@ final class RunningCheck {
     }
 
     private void schedule(long dueNanos, Listener results) {
-        Future<?> unused =
-                Threads.schedule(Duration.ofNanos(dueNanos - System.nanoTime()), () -> repeat(dueNanos, results));
+        Future<?> _ = Threads.schedule(Duration.ofNanos(dueNanos - System.nanoTime()), () -> repeat(dueNanos, results));
     }
 
     private void repeat(long dueNanos, Listener results) {

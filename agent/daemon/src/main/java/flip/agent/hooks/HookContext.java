@@ -120,6 +120,6 @@ public record HookContext(
 
     /** Runs a task on the event loop after a pause. */
     void schedule(Duration pause, Runnable task) {
-        Future<?> unused = Threads.schedule(pause, () -> execute(task));
+        Future<?> _ = Threads.schedule(pause, () -> execute(task));
     }
 }

@@ -371,41 +371,39 @@ public final class AddressWatch implements AutoCloseable {
         @Override
         public boolean onMessage(DriverMessage message, long nowNanos) {
             silentPolls = 0;
-            if (message instanceof DriverMessage.Rival rival) {
-                node.accept(new Event.Contested(rival.system(), rival.datum(), rival.hardware()));
-            } else if (message instanceof DriverMessage.Free free) {
-                answer(free.system(), free.datum(), Optional.empty());
-            } else if (message instanceof DriverMessage.Used used) {
-                answer(used.system(), used.datum(), Optional.of(used.hardware()));
-            } else if (message instanceof DriverMessage.Gone gone) {
-                // An address that is being released is no longer watched, and is not lost.
-                if (watched.containsKey(name(gone.system(), gone.datum()))) {
-                    node.accept(new Event.Removed(gone.system(), gone.datum()));
+            switch (message) {
+                case DriverMessage.Rival rival ->
+                    node.accept(new Event.Contested(rival.system(), rival.datum(), rival.hardware()));
+                case DriverMessage.Free free -> answer(free.system(), free.datum(), Optional.empty());
+                case DriverMessage.Used used -> answer(used.system(), used.datum(), Optional.of(used.hardware()));
+                case DriverMessage.Gone gone -> {
+                    // An address that is being released is no longer watched, and is not lost.
+                    if (watched.containsKey(name(gone.system(), gone.datum()))) {
+                        node.accept(new Event.Removed(gone.system(), gone.datum()));
+                    }
                 }
-            } else if (message instanceof DriverMessage.Yielded yielded) {
-                onYielded(yielded);
-            } else if (message instanceof DriverMessage.Ping) {
-                nodeLoop.execute(() -> change(() -> send("pong")));
-            } else if (message instanceof DriverMessage.Lease) {
-                isLeaseAsked = true;
-                sendLease(nowNanos);
-            } else if (message instanceof DriverMessage.Contacts contacts) {
-                node.accept(new Event.ContactsFound(contacts.text()));
-            } else if (message instanceof DriverMessage.Links) {
-                linkListener.run();
-            } else if (message instanceof DriverMessage.Deaf deaf) {
-                Events.of(EventCode.WATCH_FAILED)
-                        .publish(
-                                "this server cannot detect address conflicts on {}: {}",
-                                DriverMessage.shown(deaf.networkInterface()),
-                                DriverMessage.shown(deaf.reason()));
-            } else if (message instanceof DriverMessage.Hears hears) {
-                Events.of(EventCode.WATCH_RECOVERED)
-                        .publish(
-                                "address conflicts on {} are being detected again",
-                                DriverMessage.shown(hears.networkInterface()));
-            } else {
-                return message instanceof DriverMessage.Echo;
+                case DriverMessage.Yielded yielded -> onYielded(yielded);
+                case DriverMessage.Ping _ -> nodeLoop.execute(() -> change(() -> send("pong")));
+                case DriverMessage.Lease _ -> {
+                    isLeaseAsked = true;
+                    sendLease(nowNanos);
+                }
+                case DriverMessage.Contacts contacts -> node.accept(new Event.ContactsFound(contacts.text()));
+                case DriverMessage.Links _ -> linkListener.run();
+                case DriverMessage.Deaf deaf ->
+                    Events.of(EventCode.WATCH_FAILED)
+                            .publish(
+                                    "this server cannot detect address conflicts on {}: {}",
+                                    DriverMessage.shown(deaf.networkInterface()),
+                                    DriverMessage.shown(deaf.reason()));
+                case DriverMessage.Hears hears ->
+                    Events.of(EventCode.WATCH_RECOVERED)
+                            .publish(
+                                    "address conflicts on {} are being detected again",
+                                    DriverMessage.shown(hears.networkInterface()));
+                default -> {
+                    return message instanceof DriverMessage.Echo;
+                }
             }
             return true;
         }

@@ -220,7 +220,7 @@ public final class HostMonitor implements AutoCloseable {
     public CompletableFuture<Void> scanAfter(Duration pause) {
         resetBackoff();
         return CompletableFuture.runAsync(this::scan, task -> {
-            Future<?> unused = executor.schedule(task, pause.toNanos(), TimeUnit.NANOSECONDS);
+            var _ = executor.schedule(task, pause.toNanos(), TimeUnit.NANOSECONDS);
         });
     }
 

@@ -81,7 +81,7 @@ public final class HttpListener implements AutoCloseable {
         // Without this property, one connection can ask for handshakes without end.
         System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
         HttpListener listener = new HttpListener(settings, dataDir, service);
-        Future<?> unused = listener.refresher.scheduleWithFixedDelay(
+        Future<?> _ = listener.refresher.scheduleWithFixedDelay(
                 () -> listener.refresh(Instant.now()), 0, REFRESH_INTERVAL.toSeconds(), TimeUnit.SECONDS);
         return listener;
     }

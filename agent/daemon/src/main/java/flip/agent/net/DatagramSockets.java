@@ -320,7 +320,7 @@ final class DatagramSockets {
      * anybody can forge those. Netty's own channel would read nothing else meanwhile.
      */
     private void read(DatagramChannel socket, SelectionKey key) {
-        boolean isShared = socket == shared || ofSources.containsValue(socket);
+        boolean isShared = socket.equals(shared) || ofSources.containsValue(socket);
         if (beforeTimers == 0) {
             loop.execute(() -> beforeTimers = 0);
         }

@@ -69,7 +69,7 @@ public interface ClusterAccess {
 
     /** Waits as {@link #await} does, for a condition. Returns whether it came true. */
     default boolean awaitTrue(BooleanSupplier condition, Duration timeout) {
-        return await(() -> Optional.of(true).filter(unused -> condition.getAsBoolean()), timeout)
+        return await(() -> Optional.of(true).filter(_ -> condition.getAsBoolean()), timeout)
                 .isPresent();
     }
 

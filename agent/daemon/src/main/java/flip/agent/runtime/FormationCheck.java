@@ -14,6 +14,7 @@ import java.util.List;
  */
 record FormationCheck(List<String> unsafe, boolean lacksTiebreaker) {
     /** Returns the reasons why the server must not write this state; empty if it may. */
+    @SuppressWarnings("MixedMutabilityReturnType")
     List<String> refusals(PersistentState state) {
         if (!state.isFounding()) {
             return List.of();

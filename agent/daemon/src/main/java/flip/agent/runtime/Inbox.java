@@ -96,7 +96,7 @@ final class Inbox {
         if (!isScheduled) {
             isScheduled = true;
             // A timer, not a task: the loop then reads its sockets first.
-            Future<?> unused = loop.schedule(this::turn, wait.toNanos(), TimeUnit.NANOSECONDS);
+            Future<?> _ = loop.schedule(this::turn, wait.toNanos(), TimeUnit.NANOSECONDS);
         }
     }
 

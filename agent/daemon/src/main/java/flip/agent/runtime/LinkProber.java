@@ -152,7 +152,7 @@ final class LinkProber implements NodeAdapter, AutoCloseable {
         if (scheduled) {
             sentOn = new HashSet<>();
             targets.forEach(this::send);
-            Future<?> unused =
+            Future<?> _ =
                     loop.schedule(() -> node.execute(this::round), LinkProbe.PERIOD.toNanos(), TimeUnit.NANOSECONDS);
         }
     }
@@ -171,7 +171,7 @@ final class LinkProber implements NodeAdapter, AutoCloseable {
                 endpoint.openDatagram(datagram).ifPresent(it -> payloads.add(new String(it, StandardCharsets.UTF_8)));
             }
             for (int i = 1; batch.busy() && i < DRAINS_PER_ROUND; i++) {
-                Future<?> unused = loop.schedule(
+                Future<?> _ = loop.schedule(
                         () -> node.execute(() -> drain(socket)),
                         i * LinkProbe.PERIOD.toNanos() / DRAINS_PER_ROUND,
                         TimeUnit.NANOSECONDS);

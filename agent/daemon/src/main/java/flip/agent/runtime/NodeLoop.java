@@ -139,7 +139,7 @@ public final class NodeLoop {
         lease = new LeaseTracker(clock, node::leaseUntil);
         output = new TimeSlicedExecutor(System::nanoTime, task -> {
             // A timer, not a task: the loop then reads its sockets first.
-            Future<?> unused = loop.schedule(() -> guarded(task), 0, TimeUnit.NANOSECONDS);
+            Future<?> _ = loop.schedule(() -> guarded(task), 0, TimeUnit.NANOSECONDS);
         });
         notices = new NoticeQueue(self, node, clock, services.journal(), input::submit, output);
         controlMessages = services.controlMessages(self, this::clusterSpec, this::transmit);

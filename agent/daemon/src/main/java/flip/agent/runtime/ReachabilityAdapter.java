@@ -124,7 +124,7 @@ final class ReachabilityAdapter implements NodeAdapter {
                 repeat(period, task);
             }
         };
-        Future<?> unused = loop.schedule(() -> input.execute(once), period.get().toNanos(), TimeUnit.NANOSECONDS);
+        Future<?> _ = loop.schedule(() -> input.execute(once), period.get().toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private void ping() {
@@ -147,7 +147,7 @@ final class ReachabilityAdapter implements NodeAdapter {
                             .flatMap(it -> servers.apply(it).stream().findFirst())
                             .map(InetSocketAddress::getAddress);
                     // Without a thread there is no result, and the last one stands.
-                    Future<?> unused = Threads.supplyAsync(() -> ping(address, owner))
+                    Future<?> _ = Threads.supplyAsync(() -> ping(address, owner))
                             .thenAccept(
                                     outcome -> input.execute(() -> pings.pinged(now, datum, classify(datum, outcome))));
                 });

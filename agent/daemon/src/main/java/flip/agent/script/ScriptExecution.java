@@ -292,7 +292,7 @@ final class ScriptExecution implements Runnable {
 
     /** Ends the run, whether it has started or not. Waits for nothing. */
     void cancel(Duration longest) {
-        Future<?> unused = threads.schedule(Duration.ZERO, () -> end(AbortReason.CANCELLED, longest));
+        Future<?> _ = threads.schedule(Duration.ZERO, () -> end(AbortReason.CANCELLED, longest));
     }
 
     /** Ends the run on this thread, without the grace. */
@@ -328,7 +328,7 @@ final class ScriptExecution implements Runnable {
                                 .formatted(run.script(), run.timeLimit().toMillis()))
                         : new RunOutcome.Cancelled(Duration.ZERO));
         if (hasThread) {
-            Future<?> unused = threads.schedule(START_MARGIN, this::abandonIfStuck);
+            Future<?> _ = threads.schedule(START_MARGIN, this::abandonIfStuck);
         }
     }
 

@@ -63,8 +63,8 @@ public final class StartFailure {
         return TextSanitizer.printable(message);
     }
 
-    /** Java 17 writes "error=7, Argument list too long", and Java 25 "error: 7 (Argument list too long)". */
+    /** Java writes "error: 7 (Argument list too long)". */
     private static boolean isErrno(String message, int number) {
-        return message.contains("error=" + number + ",") || message.contains("error: " + number + " ");
+        return message.contains("error: " + number + " ");
     }
 }

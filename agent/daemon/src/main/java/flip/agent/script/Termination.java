@@ -47,7 +47,7 @@ final class Termination {
             }
         }
         // The lock is not held here: while the agent ends, the kill runs at once, and calls back.
-        Future<?> unused = threads.schedule(grace, this::kill);
+        Future<?> _ = threads.schedule(grace, this::kill);
     }
 
     /** Kills all processes at once. */
@@ -59,7 +59,7 @@ final class Termination {
             killed = true;
             tree.kill();
         }
-        Future<?> unused = threads.schedule(KILL_MARGIN, survived);
+        var _ = threads.schedule(KILL_MARGIN, survived);
     }
 
     /**

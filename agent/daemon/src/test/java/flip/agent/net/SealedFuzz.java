@@ -54,7 +54,7 @@ public final class SealedFuzz {
             default -> flipped(sealed, place, 1 << (input[0] >> 2 & 7));
         };
         OpenResult openResult = new Opener(OURS).open(sent, Sealer.MAX_FRAME_BYTES);
-        if (sent != sealed) {
+        if (!Arrays.equals(sent, sealed)) {
             refused(openResult);
         } else if (!(openResult instanceof OpenResult.Payload same) || !Arrays.equals(same.bytes(), payload)) {
             throw new AssertionError("what was sealed does not come out: " + openResult);

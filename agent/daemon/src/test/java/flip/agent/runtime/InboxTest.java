@@ -81,7 +81,7 @@ class InboxTest {
         EventLoop loop = channel.eventLoop();
         Inbox slow = new Inbox(loop, event -> {
             order.add("batch of " + ((Event.Reported) event).reports().size());
-            Future<?> unused = loop.schedule(() -> order.add("timer"), 0, TimeUnit.SECONDS);
+            Future<?> _ = loop.schedule(() -> order.add("timer"), 0, TimeUnit.SECONDS);
         });
 
         whileBusy(() -> Collections.nCopies(300, LOST).forEach(slow::add));

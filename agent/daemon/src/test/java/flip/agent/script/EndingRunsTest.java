@@ -118,7 +118,7 @@ class EndingRunsTest {
             await().atMost(30, SECONDS).until(() -> scripts.has("script"));
             out.set(true);
             for (int i = 0; i < 10; i++) { // More than it has threads: the last holds up its timer.
-                Future<?> unused = threads.schedule(Duration.ZERO, () -> Uninterruptibles.awaitUninterruptibly(looked));
+                Future<?> _ = threads.schedule(Duration.ZERO, () -> Uninterruptibles.awaitUninterruptibly(looked));
             }
         }
 

@@ -63,7 +63,7 @@ class ScriptRunnerTest {
         assertThat(scripts.printed).containsExactly("unset 10.0.0.5");
     }
 
-    /** A plugin may do that. Before JDK 25, only hosts with three or more cores use the pool. */
+    /** A plugin may do that. */
     @Test
     void aScriptEndsWhileTheCommonPoolIsBlocked() throws IOException {
         scripts.with("quick", "true");

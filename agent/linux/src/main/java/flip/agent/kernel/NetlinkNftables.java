@@ -83,6 +83,7 @@ public final class NetlinkNftables implements Nftables, AutoCloseable {
     }
 
     @Override
+    @SuppressWarnings("MixedMutabilityReturnType")
     public List<byte[]> elements(Table table, String set) throws IOException {
         List<NetlinkMessage> entries;
         try {
@@ -122,6 +123,7 @@ public final class NetlinkNftables implements Nftables, AutoCloseable {
         socket.close();
     }
 
+    @SuppressWarnings("IfChainToSwitch") // The first pattern switch of a process would delay a release.
     private static List<NetlinkMessage> encode(Change change) {
         Table table = change.table();
         if (change instanceof AddElements add) {

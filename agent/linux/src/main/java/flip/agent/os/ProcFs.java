@@ -115,6 +115,7 @@ public final class ProcFs {
     }
 
     /** Returns the children of a process. Where the kernel has no list of children, all descendants. */
+    @SuppressWarnings("MixedMutabilityReturnType")
     public static List<ProcessHandle> children(ProcessHandle parent) {
         if (!parent.isAlive()) {
             return List.of(); // Another process may have its id by now.

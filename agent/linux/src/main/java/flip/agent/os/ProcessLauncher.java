@@ -130,7 +130,7 @@ public final class ProcessLauncher {
         private final CompletableFuture<Process> started = new CompletableFuture<>();
 
         void kill() {
-            Future<?> unused = started.thenAccept(process -> process.toHandle().destroyForcibly());
+            Future<?> _ = started.thenAccept(process -> process.toHandle().destroyForcibly());
         }
 
         @Override

@@ -91,7 +91,7 @@ public final class Threads {
 
     /** Reports the failure of a stage whose result nobody reads. A cancellation is no failure. */
     public static void reportIfFails(CompletableFuture<?> stage) {
-        Future<?> unused = stage.whenComplete((result, failure) -> {
+        Future<?> _ = stage.whenComplete((result, failure) -> {
             if (failure != null && !(Throwables.getRootCause(failure) instanceof CancellationException)) {
                 report(failure);
             }

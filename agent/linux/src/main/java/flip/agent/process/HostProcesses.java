@@ -112,7 +112,7 @@ public final class HostProcesses {
     /** Adds the process of a folder. A handle costs a read, so only a process with a mark gets one. */
     private static void add(String mark, Path folder, Map<String, List<ProcessHandle>> marked) {
         if (!mark.isEmpty()) {
-            ProcFs.handle(folder).ifPresent(marked.computeIfAbsent(mark, unused -> new CopyOnWriteArrayList<>())::add);
+            ProcFs.handle(folder).ifPresent(marked.computeIfAbsent(mark, _ -> new CopyOnWriteArrayList<>())::add);
         }
     }
 

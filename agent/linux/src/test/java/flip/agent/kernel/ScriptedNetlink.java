@@ -61,7 +61,7 @@ final class ScriptedNetlink extends ForwardingKernel {
             }
             damage = UnaryOperator.identity();
             // Damage may look like the end of a list. The next call then finds the rest.
-            var unused = catchThrowable(call::get);
+            var _ = catchThrowable(call::get);
             assertThat(call.get()).isEqualTo(expected);
         }
         assertThat(failures).isPositive();

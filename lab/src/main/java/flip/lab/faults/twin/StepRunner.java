@@ -243,7 +243,7 @@ final class StepRunner implements AutoCloseable {
     private Outcome causeFaults(Step step) throws IOException {
         long start = System.nanoTime();
         Instant startTime = Instant.now();
-        Optional<String> unused = bucket.takeWinner();
+        var _ = bucket.takeWinner();
         List<CompletableFuture<Runnable>> faults = new ArrayList<>();
         for (Injector injector :
                 List.of(new Injector(keepalived, delay -> () -> {}), new Injector(flip, this::slowThirdVote))) {

@@ -151,7 +151,7 @@ class AddressDriverTest {
         assertThat(driver.ask("alive ip 192.168.0.1 " + ON_ETH0)).isEqualTo("ok");
         Files.createFile(folder.resolve("locked"));
 
-        long unused = driver.renew("ip", SHORT);
+        var _ = driver.renew("ip", SHORT);
 
         assertThat(driver.next()).isEqualTo("released ip");
         assertThat(fixture.addresses()).isEmpty();
@@ -180,7 +180,7 @@ class AddressDriverTest {
         assertThat(driver.ask("alive ip 192.168.0.1 " + ON_ETH0)).isEqualTo("unleased the lease of ip has ended");
         assertThat(fixture.addresses()).isEmpty();
         assertThat(driver.ask("alive other 192.168.0.2 " + ON_ETH0)).isEqualTo("ok");
-        long unused = driver.renew("ip", LONG);
+        var _ = driver.renew("ip", LONG);
         driver.say("renew ip " + until); // The lease that there is stays.
         assertThat(driver.next()).startsWith("refused renew ip ");
         assertThat(driver.ask("alive ip 192.168.0.1 " + ON_ETH0)).isEqualTo("ok");
@@ -259,7 +259,7 @@ class AddressDriverTest {
     void theNextDriverWaitsForTheFormerOneAndItsChildren() throws IOException {
         DriverSession former = fixture.start(fixture.withNftThatMayHang());
         assertThat(former.next()).startsWith("hello 1 ");
-        long unused = former.renew("ip", LONG);
+        var _ = former.renew("ip", LONG);
         Files.createFile(folder.resolve("hang"));
         fixture.host().namespace().run("nft", "flush", "ruleset"); // So the alive needs nft.
 

@@ -33,7 +33,7 @@ class AddressExpiryTest {
         // Like an address from a router advertisement, whose route expires.
         host.run("sh", "-c", "ip address add fd00:90::9/64 dev eth0 nodad valid_lft 900 preferred_lft 900");
         DriverSession driver = fixture.driver();
-        long unused = driver.renew("ip", Duration.ofMinutes(1));
+        var _ = driver.renew("ip", Duration.ofMinutes(1));
         for (String address : List.of(ADDRESS, "10.7.0.1/24", SIX)) {
             assertThat(driver.ask("alive ip " + address + " " + GUARDED)).isEqualTo("ok");
         }
@@ -64,7 +64,7 @@ class AddressExpiryTest {
     void aReloadSwitchesTheLifetimeOnAndOffAndLeavesTheRouteOfTheHost() {
         host.ip("address", "add", "fd00:90::9/64", "dev", Host.INTERFACE, "nodad");
         DriverSession driver = fixture.driver();
-        long unused = driver.renew("ip", Duration.ofMinutes(1));
+        var _ = driver.renew("ip", Duration.ofMinutes(1));
 
         for (String config : List.of(ON_ETH0, GUARDED, ON_ETH0, ON_ETH0)) {
             for (String address : List.of(ADDRESS, SIX)) {
@@ -81,7 +81,7 @@ class AddressExpiryTest {
     @Test
     void theRouteToAnIpv6SubnetComesBackWithTheLink() {
         DriverSession driver = fixture.driver();
-        long unused = driver.renew("ip", Duration.ofMinutes(5));
+        var _ = driver.renew("ip", Duration.ofMinutes(5));
         host.ip("link", "set", Host.INTERFACE, "down");
         assertThat(driver.ask("alive ip " + SIX + " " + GUARDED)).isEqualTo("ok");
 

@@ -31,7 +31,7 @@ class DamagedAnswersTest {
     @Test
     void theDriverLivesOnAndWorksWhenTheDamageStops() throws IOException {
         assertThat(driver.next()).isEqualTo("hello 1 will suspend linger kernel_lease=nftables");
-        long unused = driver.renew("ip", Duration.ofHours(1));
+        var _ = driver.renew("ip", Duration.ofHours(1));
         Path damage = Files.createFile(fixture.folder().resolve("damage"));
 
         List<String> failures = new ArrayList<>();

@@ -123,7 +123,7 @@ class DriverNeighboursTest {
         String address = "fd00:90::1";
         Netns host = fixture.host().namespace();
         DriverSession driver = driverWith("no-time");
-        long unused = driver.renew("ip", Duration.ofMinutes(1));
+        var _ = driver.renew("ip", Duration.ofMinutes(1));
         assertThat(driver.ask("alive ip %s %s".formatted(address, GUARDED))).isEqualTo("ok");
         Supplier<String> open =
                 () -> host.run("ss", "-Htn", "state", "established").strip();

@@ -76,7 +76,7 @@ class KernelLeaseTest {
     @Test
     void noPacketIsDroppedDuringARenewal() throws IOException {
         DriverSession driver = fixture.driver();
-        long unused = driver.renew("ip", LONG);
+        var _ = driver.renew("ip", LONG);
         assertThat(driver.ask(ALIVE)).isEqualTo("ok");
         CompletableFuture<Void> renewals = CompletableFuture.runAsync(() -> {
             for (int renewal = 0; renewal < 1000; renewal++) {
@@ -111,7 +111,7 @@ class KernelLeaseTest {
         }
         assertThat(answer).startsWith("7 unleased the lease ").endsWith(" has ended");
         assertThat(fixture.addresses()).isEmpty();
-        long unused = driver.renew("ip", LONG);
+        var _ = driver.renew("ip", LONG);
         assertThat(driver.ask(ALIVE)).isEqualTo("ok");
     }
 
@@ -120,7 +120,7 @@ class KernelLeaseTest {
         DriverSession driver = fixture.driver();
 
         assertThat(driver.ask(ALIVE)).isEqualTo("failed kernel_lease of ip: renew its lease first");
-        long unused = driver.renew("ip", LONG);
+        var _ = driver.renew("ip", LONG);
         assertThat(driver.ask("alive ip 192.168.0.2" + " {\"interface\": \"lo0\", \"kernel_lease\": true}"))
                 .isEqualTo("failed kernel_lease of ip: no packet of another host passes the interface lo:"
                         + " choose another");
@@ -164,7 +164,7 @@ class KernelLeaseTest {
     @RunsAlone(SHORT_LEASE)
     void aDriverThatIsKilledServesNobodyLongerThanItsLease() {
         DriverSession driver = fixture.driver();
-        long unused = driver.renew("ip", LONG);
+        var _ = driver.renew("ip", LONG);
         assertThat(driver.ask(ALIVE)).isEqualTo("ok");
         fixture.awaitAnswer();
 
@@ -239,7 +239,7 @@ class KernelLeaseTest {
     void aLeaseThatIsOverIsNotHeldUpByAnotherSystemsLease() {
         DriverSession driver = fixture.driver();
         long end = driver.renew("ip", LEASE);
-        long unused = driver.renew("other", LONG);
+        var _ = driver.renew("other", LONG);
         assertThat(driver.ask(ALIVE)).isEqualTo("ok");
         assertThat(driver.ask("alive other 192.168.0.2 " + GUARDED)).isEqualTo("ok");
         fixture.awaitAnswer();
@@ -283,7 +283,7 @@ class KernelLeaseTest {
     @RunsAlone(SHORT_LEASE)
     void rulesThatSomebodyChangedAreThereAgainWithTheNextRenewal(String change) {
         DriverSession driver = fixture.driver();
-        long unused = driver.renew("ip", LONG);
+        var _ = driver.renew("ip", LONG);
         assertThat(driver.ask(ALIVE)).isEqualTo("ok");
         fixture.host().namespace().run("sh", "-ec", "table=$(nft list tables | grep -o 'inet .*_leases.*'); " + change);
         fixture.awaitAnswer();
@@ -350,7 +350,7 @@ class KernelLeaseTest {
     @Test
     void anAddressThatTheNextDriverCannotRemoveStaysSilentUntilItIsGone() throws IOException {
         DriverSession killed = fixture.driver();
-        long unused = killed.renew("ip", LONG);
+        var _ = killed.renew("ip", LONG);
         assertThat(killed.ask(ALIVE)).isEqualTo("ok");
         fixture.awaitAnswer();
         killed.signal(Netns.KILL);
@@ -391,7 +391,7 @@ class KernelLeaseTest {
         assertThat(driver.next()).isEqualTo("hello 1 will suspend linger kernel_lease=nftables");
         assertThat(fixture.rules()).contains("_leases").doesNotContain("elements");
         Files.createFile(folder.resolve("hang"));
-        long unused = driver.renew("ip", LONG);
+        var _ = driver.renew("ip", LONG);
 
         assertThat(driver.ask(ALIVE)).isEqualTo("ok");
         assertThat(driver.ask(ALIVE.replace("alive", "down"))).isEqualTo("ok");
@@ -420,7 +420,7 @@ class KernelLeaseTest {
         DriverSession other = DriverSession.start(fixture.host(), folder.resolve("other.lock"), Map.of());
         assertThat(other.next()).startsWith("hello 1 ");
         for (DriverSession each : List.of(one, other)) {
-            long unused = each.renew("ip", LONG);
+            var _ = each.renew("ip", LONG);
         }
         assertThat(one.ask(ALIVE)).isEqualTo("ok");
         assertThat(other.ask("alive ip 192.168.0.2 " + GUARDED)).isEqualTo("ok");
@@ -442,7 +442,7 @@ class KernelLeaseTest {
 
         DriverSession driver = fixture.start(environment);
         assertThat(driver.next()).isEqualTo("hello 1 will suspend linger kernel_lease=nftables");
-        long unused = driver.renew("ip", LONG);
+        var _ = driver.renew("ip", LONG);
         assertThat(driver.ask(ALIVE)).startsWith("failed no kernel lease: ");
         assertThat(fixture.addresses()).isEmpty();
         Files.delete(hang);

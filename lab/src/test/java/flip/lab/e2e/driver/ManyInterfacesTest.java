@@ -87,7 +87,7 @@ class ManyInterfacesTest {
         Path log = folder.resolve("errors.log");
         DriverSession driver = fixture.startAfter("exec 2>" + log);
         assertThat(driver.next()).startsWith("hello 1 ");
-        long unused = driver.renew("other", LONG);
+        var _ = driver.renew("other", LONG);
         String request = " other 192.168.1.1 " + another(1);
         assertThat(driver.ask("alive" + request)).isEqualTo("ok");
         assertThat(driver.ask("down" + request)).isEqualTo("ok");
@@ -103,7 +103,7 @@ class ManyInterfacesTest {
     @Test
     void aTableThatSomebodyHasChangedGoesWithTheLastAddress() {
         DriverSession driver = fixture.driver();
-        long unused = driver.renew("ip", LONG);
+        var _ = driver.renew("ip", LONG);
         List<String> requests = List.of(" ip %s %s".formatted(ADDRESS, GUARDED), " ip 192.168.1.1 " + another(1));
         requests.forEach(request -> assertThat(driver.ask("alive" + request)).isEqualTo("ok"));
         String table = fixture.rules().replaceAll("(?s).*table arp (\\S+).*", "$1");

@@ -101,7 +101,7 @@ class OtherInterfaceTest {
     @Test
     void anAddressOnTwoInterfacesIsServedWhereItsLeaseLasts() {
         DriverSession driver = holding(ADDRESS);
-        long unused = driver.renew("other", LONG);
+        var _ = driver.renew("other", LONG);
         assertThat(driver.ask("alive other " + ADDRESS + " " + ON_SIDE)).isEqualTo("ok");
 
         killAndOutlive(driver);
@@ -112,7 +112,7 @@ class OtherInterfaceTest {
     @Test
     void anAddressStaysGuardedWhenAnotherInterfaceReleasesIt() {
         DriverSession driver = holding(ADDRESS);
-        long unused = driver.renew("other", LONG);
+        var _ = driver.renew("other", LONG);
         assertThat(driver.ask("alive other " + ADDRESS + " " + ON_SIDE)).isEqualTo("ok");
         assertThat(driver.ask("down other " + ADDRESS + " " + ON_SIDE)).isEqualTo("ok");
         await().atMost(DriverSession.TIMEOUT).until(() -> isAnswered(client, ADDRESS));
@@ -124,7 +124,7 @@ class OtherInterfaceTest {
 
     private DriverSession holding(String address) {
         DriverSession driver = fixture.driver();
-        long unused = driver.renew("ip", LONG);
+        var _ = driver.renew("ip", LONG);
         assertThat(driver.ask("alive ip " + address + " " + GUARDED)).isEqualTo("ok");
         return driver;
     }

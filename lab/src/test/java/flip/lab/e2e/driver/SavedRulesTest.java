@@ -85,7 +85,7 @@ class SavedRulesTest {
     }
 
     private void acquire(DriverSession session) {
-        long unused = session.renew("ip", LONG);
+        var _ = session.renew("ip", LONG);
         assertThat(session.ask(ALIVE)).isEqualTo("ok");
         fixture.awaitAnswer();
     }
@@ -95,7 +95,7 @@ class SavedRulesTest {
     }
 
     private void assertServedAfterRenewal(DriverSession session) {
-        long unused = session.renew("ip", LONG);
+        var _ = session.renew("ip", LONG);
         assertThat(session.ask("clock")).startsWith("ok ");
         fixture.awaitAnswer();
     }

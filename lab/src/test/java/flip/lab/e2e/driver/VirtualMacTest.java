@@ -102,7 +102,7 @@ class VirtualMacTest {
         DriverSession driver = holding(GUARDED, ADDRESS);
 
         host.run("nft", fixture.rules().replaceAll("flip_\\p{XDigit}{8}", "flip_00000000"));
-        long unused = driver.renew("ip", LONG);
+        var _ = driver.renew("ip", LONG);
 
         await().atMost(DriverSession.TIMEOUT)
                 .untilAsserted(() -> assertThat(host.run("nft", "list set arp flip_00000000_leases guarded_link"))
@@ -158,7 +158,7 @@ class VirtualMacTest {
 
     private DriverSession holding(String config, String... data) {
         DriverSession driver = fixture.driver();
-        long unused = driver.renew("ip", LONG);
+        var _ = driver.renew("ip", LONG);
         for (String datum : data) {
             assertThat(driver.ask("alive ip " + datum + config)).isEqualTo("ok");
         }

@@ -50,15 +50,42 @@ class LauncherTest {
 
     @Test
     void aJavaThatIsTooOldIsRefusedWithItsVersion() throws Exception {
-        javaHome("JAVA_VERSION=\"11.0.2\"\n", "exit 0");
+        javaHome("JAVA_VERSION=\"21.0.2\"\n", "exit 0");
 
         Outcome outcome = launch(LAUNCHER, Map.of("JAVA_HOME", folder.toString()));
 
         assertThat(outcome.code()).isEqualTo(1);
         assertThat(outcome.said())
-                .contains("is Java 11.0.2")
-                .contains("17 or later")
+                .contains("is Java 21.0.2")
+                .contains("25 or later")
                 .hasLineCount(1);
+    }
+
+    @Test
+    void anOlderDefaultJavaIsPassedOverForOneInUsrLibJvm() throws Exception {
+        assumeTrue(TwoHosts.isRoot(), "needs root: it mounts, in a namespace of its own");
+        javaHome("JAVA_VERSION=\"17.0.1\"\n", "echo too old");
+        String jar = Files.createFile(folder.resolve("some.jar")).toString();
+        Map<String, String> environment =
+                Map.of("JAVA_HOME", "", "FLIP_JAR", jar, "PATH", folder + "/bin:/usr/bin:/bin");
+        String script = """
+                mount -t tmpfs none /usr/lib/jvm
+                ! "$0"
+                for version in 21 25; do
+                    mkdir -p /usr/lib/jvm/$version/bin && cd /usr/lib/jvm/$version
+                    printf 'JAVA_VERSION="%s"' $version >release
+                    printf '#!/bin/sh\\necho ran on %s' $version >bin/java && chmod +x bin/java
+                done
+                exec "$0"
+                """;
+
+        Outcome outcome =
+                outcome(start(List.of("unshare", "-m", "sh", "-ec", script, LAUNCHER.toString()), environment));
+
+        assertThat(outcome.said())
+                .startsWith("flip: flip needs Java 25 or later")
+                .endsWith("ran on 25\n")
+                .hasLineCount(2);
     }
 
     @Test
@@ -139,14 +166,14 @@ class LauncherTest {
 
     @Test
     void theArchiveIsMadeOnceForEachJarAndEachBuildOfJava() throws Exception {
-        javaHome("JAVA_VERSION=\"17.0.1\"\n", DUMPING_JAVA);
+        javaHome("JAVA_VERSION=\"25.0.1\"\n", DUMPING_JAVA);
         Map<String, String> environment = jarWithClassList();
 
         assertThat(launch(LAUNCHER, environment).said()).contains("SharedArchiveFile=" + folder);
         launch(LAUNCHER, environment);
         assertThat(folder.resolve("dumps")).content().hasLineCount(1);
 
-        Files.writeString(folder.resolve("release"), "JAVA_VERSION=\"17.0.1\"\nBUILD=2\n");
+        Files.writeString(folder.resolve("release"), "JAVA_VERSION=\"25.0.1\"\nBUILD=2\n");
         launch(LAUNCHER, environment);
         assertThat(folder.resolve("dumps")).content().hasLineCount(2);
 
@@ -161,21 +188,21 @@ class LauncherTest {
 
     @Test
     void anUpdateOfJavaLeavesNoOldArchive() throws Exception {
-        javaHome("JAVA_VERSION=\"17.0.1\"\n", DUMPING_JAVA);
+        javaHome("JAVA_VERSION=\"25.0.1\"\n", DUMPING_JAVA);
         Map<String, String> environment = jarWithClassList();
         launch(LAUNCHER, environment);
-        assertThat(folder.resolve("flip-17.0.1.jsa")).exists();
+        assertThat(folder.resolve("flip-25.0.1.jsa")).exists();
 
-        Files.writeString(folder.resolve("release"), "JAVA_VERSION=\"17.0.2\"\n");
+        Files.writeString(folder.resolve("release"), "JAVA_VERSION=\"25.0.2\"\n");
         launch(LAUNCHER, environment);
 
-        assertThat(folder).isDirectoryContaining("glob:**/flip-17.0.2.jsa").isDirectoryNotContaining("glob:**17.0.1*");
+        assertThat(folder).isDirectoryContaining("glob:**/flip-25.0.2.jsa").isDirectoryNotContaining("glob:**25.0.1*");
     }
 
     /** Under {@code sudo -E}, the home is that of another user. */
     @Test
     void noArchiveIsTakenFromTheHomeFolder() throws Exception {
-        javaHome("JAVA_VERSION=\"17.0.1\"\n", DUMPING_JAVA);
+        javaHome("JAVA_VERSION=\"25.0.1\"\n", DUMPING_JAVA);
         Path cache = Files.createDirectories(folder.resolve(".cache/flip"));
         Map<String, String> environment = new HashMap<>(jarWithClassList());
         environment.put("HOME", folder.toString());
@@ -203,7 +230,7 @@ class LauncherTest {
     }
 
     private CommandResult launchWithJavaThatRuns(String shell) throws Exception {
-        javaHome("JAVA_VERSION=\"17.0.1\"\n", shell);
+        javaHome("JAVA_VERSION=\"25.0.1\"\n", shell);
         Path jar = Files.createFile(folder.resolve("some.jar"));
         return CommandResult.command(
                 Map.of("JAVA_HOME", folder.toString(), "FLIP_JAR", jar.toString(), "FLIP_ARCHIVE", "no"),
@@ -236,7 +263,7 @@ class LauncherTest {
     /** A user could otherwise exchange the archive, and root would run its code. */
     @Test
     void noUmaskLetsOthersWriteWhatFlipMakes() throws Exception {
-        javaHome("JAVA_VERSION=\"17.0.1\"\n", "umask >>" + folder + "/masks");
+        javaHome("JAVA_VERSION=\"25.0.1\"\n", "umask >>" + folder + "/masks");
 
         outcome(start(List.of("sh", "-c", "umask 004 && exec \"$0\"", LAUNCHER.toString()), jarWithClassList()));
 
@@ -246,7 +273,7 @@ class LauncherTest {
 
     @Test
     void javaTakesThePlaceOfTheShellWithTheArgumentsAsTheyWere() throws Exception {
-        javaHome("JAVA_VERSION=\"17.0.1\"\n", "echo $$; for word; do echo \"[$word]\"; done; exit 7");
+        javaHome("JAVA_VERSION=\"25.0.1\"\n", "echo $$; for word; do echo \"[$word]\"; done; exit 7");
         Path jar = Files.createFile(folder.resolve("some.jar"));
         Path link = Files.createSymbolicLink(folder.resolve("link"), LAUNCHER.toRealPath());
 

@@ -184,6 +184,23 @@ class PackagesTest {
     }
 
     @Test
+    void anUpgradeWithoutAJavaForItLeavesTheAgentRunning() throws IOException {
+        install(".deb", Packages::deb);
+        String upgrade = "dpkg -i " + FOLDER + "/" + Packages.deb(NEXT_VERSION).getFileName();
+        List<String> agents = servers.stream().map(host -> host.run(AGENT)).toList();
+        web1.run("mkdir -p /run/old/bin; ln -s /bin/true /run/old/bin/java");
+        web1.write("/etc/default/flip", "JAVA_HOME=\"/run/old\"");
+        web2.run("mount -t tmpfs none /usr/lib/jvm");
+
+        assertThat(web1.run("! " + upgrade)).contains("/run/old/bin/java is Java", "flip was not upgraded");
+        assertThat(web2.run("! " + upgrade)).contains("needs Java 25", "flip was not upgraded");
+
+        web2.run("umount -l /usr/lib/jvm");
+        assertThat(servers).map(host -> host.run(AGENT)).isEqualTo(agents);
+        assertAllRun(VERSION);
+    }
+
+    @Test
     void removingTheDebStopsTheAgentAndKeepsItsFilesAndGuardedAddresses() throws IOException {
         install(".deb", Packages::deb);
         web2.run("nft 'table inet flip_00_leases { set guarded4 { type ipv4_addr; elements = { 10.0.0.51 }; }; }'");
@@ -298,7 +315,7 @@ class PackagesTest {
         assertThat(web1.run("ps -e")).doesNotContain("java");
     }
 
-    /** Java finds its elliptic curves as a service, so a runtime without them still starts. */
+    /** Java finds its algorithms as services, so a runtime without one still starts. */
     private void assertTheApiSpeaksTls() {
         web1.run("""
                 cd /etc/flip

@@ -72,7 +72,7 @@ class NatTest {
                 "via",
                 six ? "fd00:8::1" : fixture.host().ip());
         DriverSession driver = fixture.driver();
-        long unused = driver.renew("ip", Duration.ofMinutes(1));
+        var _ = driver.renew("ip", Duration.ofMinutes(1));
         assertThat(driver.ask("alive ip " + address + " " + config)).isEqualTo("ok");
         await().atMost(DriverSession.TIMEOUT).until(() -> isAnswered(address));
 

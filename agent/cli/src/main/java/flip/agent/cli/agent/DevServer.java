@@ -27,7 +27,6 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
@@ -99,7 +98,7 @@ final class DevServer {
                 poller.shutdown();
             }
         };
-        Future<?> unused = poller.scheduleWithFixedDelay(poll, POLL_PERIOD_MS, POLL_PERIOD_MS, TimeUnit.MILLISECONDS);
+        var _ = poller.scheduleWithFixedDelay(poll, POLL_PERIOD_MS, POLL_PERIOD_MS, TimeUnit.MILLISECONDS);
         try {
             System.setProperty(ElectionSettings.NEW_DEV_CLUSTER, String.valueOf(isNew));
             return agents.run(config, Optional.of(ID));

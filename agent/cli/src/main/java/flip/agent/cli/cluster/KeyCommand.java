@@ -2,7 +2,6 @@ package flip.agent.cli.cluster;
 
 import flip.agent.api.AdminCommand;
 import flip.agent.api.KeyReport;
-import flip.agent.api.StatusReport;
 import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.cli.common.Table;
@@ -78,7 +77,7 @@ final class KeyCommand {
             }
             String secret = read(keyFile.get());
             // Whoever answers gets the key, so it must be the real agent.
-            StatusReport unused = client.agent().status();
+            var _ = client.agent().status();
             client.agent().requireTrustedAgent();
             return client.run(new AdminCommand.AddKey(secret));
         }

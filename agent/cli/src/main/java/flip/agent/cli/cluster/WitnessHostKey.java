@@ -105,6 +105,7 @@ final class WitnessHostKey {
     }
 
     /** Returns the lines of a file that match a host, each with {@link #name} in place of its list of hosts. */
+    @SuppressWarnings("MixedMutabilityReturnType")
     private List<String> keys(String host, Path file) throws CliException {
         if (!Files.isRegularFile(file)) {
             return List.of();

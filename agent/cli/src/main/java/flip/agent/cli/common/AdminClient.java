@@ -215,6 +215,7 @@ public final class AdminClient {
     }
 
     /** The sockets of agents that share a host. Each has the id of its server as its name. */
+    @SuppressWarnings("MixedMutabilityReturnType")
     private static List<Path> namedSockets() {
         List<Path> found = new ArrayList<>();
         try (DirectoryStream<Path> sockets = Files.newDirectoryStream(FOLDER, "*.sock")) {

@@ -3,7 +3,6 @@ package flip.agent.cli.common;
 import com.google.common.base.Throwables;
 import com.google.common.net.InetAddresses;
 import flip.agent.api.Tokens;
-import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -158,9 +157,8 @@ final class RemoteAgent {
     }
 
     private static byte[] readFile(Path file) throws CliException {
-        // Not Files.newInputStream, whose errors lack the reason. Java 17 cannot readNBytes from a
-        // bare pipe.
-        try (InputStream in = new BufferedInputStream(new FileInputStream(file.toFile()))) {
+        // Not Files.newInputStream, whose errors lack the reason.
+        try (InputStream in = new FileInputStream(file.toFile())) {
             return in.readNBytes(MAX_FILE_BYTES);
         } catch (IOException e) {
             throw new CliException(ExitCode.USAGE, "cannot read " + e.getMessage());

@@ -126,6 +126,6 @@ record DemoSnapshot(List<Server> servers) {
                 .flatMap(server -> server.report().stream())
                 .max(Comparator.comparing(
                                 (StatusReport status) -> status.lease().held())
-                        .thenComparing(StatusReport::epoch));
+                        .thenComparingLong(StatusReport::epoch));
     }
 }

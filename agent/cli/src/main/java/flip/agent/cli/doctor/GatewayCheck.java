@@ -21,6 +21,7 @@ final class GatewayCheck {
 
     private GatewayCheck() {}
 
+    @SuppressWarnings("MixedMutabilityReturnType")
     static List<Finding> findings(Settings settings, Optional<StatusReport> agent) {
         ClusterConfig configuration = settings.clusterSpec().configuration();
         if (!(configuration.witness() instanceof Witness.Gateway gateway)) {

@@ -33,6 +33,7 @@ final class HostCheck {
         this.path = path;
     }
 
+    @SuppressWarnings("MixedMutabilityReturnType")
     List<Finding> findings() throws SocketException {
         if (systems.isEmpty()) {
             return List.of(Finding.ok("privileges", "flip adds no address on this server, so any user will do"));

@@ -44,6 +44,7 @@ final class InterfaceCheck {
         return findings;
     }
 
+    @SuppressWarnings("MixedMutabilityReturnType")
     private List<Finding> findings(SystemSpec system, String name) throws SocketException {
         String check = "interface " + name;
         Optional<String> primaryName = Interfaces.primaryName(name);

@@ -259,7 +259,7 @@ public final class InitCommand implements Callable<Integer> {
             throw refused("--elections-only cannot be combined with --address, --interface or --check: leave"
                     + " it out, because a cluster with addresses supports elections too");
         }
-        String unused = alert(); // A wrong option would otherwise fail each answer to the questions.
+        var _ = alert(); // A wrong option would otherwise fail each answer to the questions.
         boolean lacksAddress = !electionsOnly && (addresses.isEmpty() || networkInterface.isEmpty());
         if (!isTerminal.getAsBoolean() && (servers.isEmpty() || lacksAddress)) {
             throw new CliException(

@@ -67,6 +67,7 @@ interface HostFiles {
             return found.stream().filter(Files::isRegularFile).sorted().toList();
         }
 
+        @SuppressWarnings("MixedMutabilityReturnType")
         private static List<Path> children(Path folder, String glob) throws IOException {
             if (!glob.matches(".*([*?]|\\[.+]|\\{.+}).*") || !Files.isDirectory(folder)) {
                 return List.of(folder.resolve(glob));

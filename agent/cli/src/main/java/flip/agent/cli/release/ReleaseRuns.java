@@ -80,8 +80,7 @@ final class ReleaseRuns implements AutoCloseable {
         return executors
                 .row(system.name())
                 .computeIfAbsent(
-                        step,
-                        unused -> Executors.newFixedThreadPool(system.parallel(), Threads.factory("flip-release")));
+                        step, _ -> Executors.newFixedThreadPool(system.parallel(), Threads.factory("flip-release")));
     }
 
     /** Releases the steps of a datum side by side, so that no address waits for a script. */

@@ -39,32 +39,31 @@ public final class CanonicalJson {
     }
 
     private static void write(StringBuilder text, Json value) {
-        if (value instanceof Json.ObjectNode object) {
-            String separator = "{";
-            for (Json.Member member : ImmutableList.sortedCopyOf(comparing(Json.Member::key), object.members())) {
-                text.append(separator);
-                writeText(text, member.key());
-                text.append(':');
-                write(text, member.value());
-                separator = ",";
+        switch (value) {
+            case Json.ObjectNode object -> {
+                String separator = "{";
+                for (Json.Member member : ImmutableList.sortedCopyOf(comparing(Json.Member::key), object.members())) {
+                    text.append(separator);
+                    writeText(text, member.key());
+                    text.append(':');
+                    write(text, member.value());
+                    separator = ",";
+                }
+                text.append(object.members().isEmpty() ? "{}" : "}");
             }
-            text.append(object.members().isEmpty() ? "{}" : "}");
-        } else if (value instanceof Json.ArrayNode list) {
-            String separator = "[";
-            for (Json item : list.items()) {
-                text.append(separator);
-                write(text, item);
-                separator = ",";
+            case Json.ArrayNode list -> {
+                String separator = "[";
+                for (Json item : list.items()) {
+                    text.append(separator);
+                    write(text, item);
+                    separator = ",";
+                }
+                text.append(list.items().isEmpty() ? "[]" : "]");
             }
-            text.append(list.items().isEmpty() ? "[]" : "]");
-        } else if (value instanceof Json.TextNode string) {
-            writeText(text, string.value());
-        } else if (value instanceof Json.NumberNode number) {
-            text.append(number.spelling());
-        } else if (value instanceof Json.BooleanNode flag) {
-            text.append(flag.value());
-        } else {
-            text.append("null");
+            case Json.TextNode string -> writeText(text, string.value());
+            case Json.NumberNode number -> text.append(number.spelling());
+            case Json.BooleanNode flag -> text.append(flag.value());
+            default -> text.append("null");
         }
     }
 

@@ -63,7 +63,7 @@ public final class ClusterReader {
     public WrittenCluster read(Optional<ServerId> self) {
         Optional<Timing> timing = TimingReader.read(file);
         long version = file.integer("version", 0, ClusterConfig.MAX_VERSION).orElse(0L);
-        Optional<Boolean> unused = file.flag("managed_by_file"); // Commands read it from the text.
+        var _ = file.flag("managed_by_file"); // Commands read it from the text.
         List<WrittenSystem> systems = file.section("cluster", ConfigKeys.CLUSTER)
                 .map(cluster -> new SystemsReader(cluster, servers, self, file.has("guard")).read())
                 .orElse(List.of());

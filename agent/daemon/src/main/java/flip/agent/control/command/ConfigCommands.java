@@ -57,7 +57,7 @@ record ConfigCommands(
                 return planApply(draft.agreed(), command, dryRun);
             }
 
-            /** The events also name the settings that have changed. */
+            // The events also name the settings that have changed.
             @Override
             public ClusterSpec build(CommandDraft draft, PlannedChange change) {
                 if (change.plan().differences().isEmpty()) {

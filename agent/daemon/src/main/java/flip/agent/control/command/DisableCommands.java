@@ -37,7 +37,7 @@ final class DisableCommands {
                         .undoneBy(flip("enable", what.systemName(), what.datum()));
             }
 
-            /** No next owner waits for the release, so the command gives the owner the time for its {@code down}. */
+            // No next owner waits for the release, so the command gives the owner the time for its `down`.
             @Override
             public Optional<String> await(Rollout rollout) {
                 return rollout.awaitOwners(

@@ -269,7 +269,7 @@ final class DrainCommands implements CommandHandler {
             return Optional.of("somebody has cancelled it");
         }
         try {
-            Outcome unused = execution.prepare(this, now, List.of());
+            var _ = execution.prepare(this, now, List.of());
             return Optional.empty();
         } catch (RefusedChangeException e) {
             return Optional.of(String.valueOf(e.getMessage()));

@@ -78,7 +78,7 @@ final class Operations {
         CompletableFuture<CommandResponse> result =
                 Threads.supplyAsync(() -> work.apply(progress -> report(operation, progress)));
         Future<?> timer = Threads.schedule(EARLY_ANSWER_DELAY, () -> answerEarly(operation));
-        Future<?> unused = result.whenComplete((answer, failure) -> {
+        Future<?> _ = result.whenComplete((answer, failure) -> {
             timer.cancel(false);
             end(operation, result);
             if (failure == null) {

@@ -155,7 +155,7 @@ public final class ConfigReconciler implements AutoCloseable {
 
     /** Queues the latest file again, because the new node may be in another cluster. Does not block. */
     public void nodeStarted() {
-        Future<?> unused = enqueue(latestFile, Trigger.START);
+        var _ = enqueue(latestFile, Trigger.START);
     }
 
     /**

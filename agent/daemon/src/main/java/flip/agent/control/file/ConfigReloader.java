@@ -27,7 +27,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
@@ -122,7 +121,7 @@ public final class ConfigReloader implements Runnable {
     /** Reads the file, and does not wait for the outcome. The log and the status tell it. */
     @Override
     public void run() {
-        Future<?> unused = reload();
+        var _ = reload();
     }
 
     /**

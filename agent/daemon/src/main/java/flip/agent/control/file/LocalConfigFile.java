@@ -141,13 +141,14 @@ public final class LocalConfigFile {
      *
      * @param agreed empty while this server is in no cluster
      */
+    @SuppressWarnings("MixedMutabilityReturnType")
     synchronized List<Problem> problems(Optional<Agreed> agreed) {
         Optional<Stamp> now = stamp();
         if (now.isEmpty() && Files.exists(path) && !Files.isDirectory(path)) {
             return List.of(); // A pipe can be read only once.
         }
         if (!now.equals(stamp) || (content.isEmpty() && System.nanoTime() - readNanos >= RETRY_DELAY.toNanos())) {
-            ReadResult unused = read();
+            var _ = read();
         }
         List<Problem> problems = new ArrayList<>(findings);
         if (content.isPresent() && agreed.isPresent()) {

@@ -19,8 +19,7 @@ final class AddressTable {
     /** Adds an address. Its place must be free, or be the one that its datum has already. */
     void put(VirtualAddress address) {
         byKey.put(address.key(), address);
-        bySystem.computeIfAbsent(address.system(), unused -> new LinkedHashMap<>())
-                .put(address.datum(), address);
+        bySystem.computeIfAbsent(address.system(), _ -> new LinkedHashMap<>()).put(address.datum(), address);
     }
 
     void remove(AddressKey key) {

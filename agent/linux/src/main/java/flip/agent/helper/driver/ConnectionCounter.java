@@ -51,6 +51,7 @@ final class ConnectionCounter {
     }
 
     /** Returns the result of a count that has ended since the last call, and starts the next one if it is due. */
+    @SuppressWarnings("MixedMutabilityReturnType")
     Map<InetAddress, Integer> poll(Set<InetAddress> addresses) {
         if (!count.isDone()) {
             return Map.of();

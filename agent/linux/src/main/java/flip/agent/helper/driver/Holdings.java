@@ -486,6 +486,7 @@ public final class Holdings implements AutoCloseable {
     /**
      * Drops packets, resets connections, and removes the addresses. Returns the failures. {@link #finish} must follow.
      */
+    @SuppressWarnings("MixedMutabilityReturnType")
     Map<AddressKey, String> remove(Collection<VirtualAddress> leaving, boolean maySuspend) {
         if (leaving.isEmpty()) {
             return Map.of();

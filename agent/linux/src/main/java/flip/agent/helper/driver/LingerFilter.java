@@ -245,8 +245,7 @@ final class LingerFilter {
     void close() {
         wanted = false;
         if (state == State.BUILDING) {
-            Optional<String> unused = build.completeOnTimeout(
-                            Optional.empty(), Nft.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+            var _ = build.completeOnTimeout(Optional.empty(), Nft.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                     .join();
             state = State.DAMAGED;
         }

@@ -113,7 +113,7 @@ public final class HttpsWorker {
         }
     }
 
-    /** Java 17 remembers each algorithm that a certificate has named, also an invented one. */
+    /** Java may remember each algorithm that a certificate has named, also an invented one. */
     private static void endIfFull() {
         if (isHalfFull()) {
             System.gc();

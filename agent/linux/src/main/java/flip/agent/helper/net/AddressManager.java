@@ -222,6 +222,7 @@ public final class AddressManager implements AutoCloseable {
     }
 
     /** Returns the addresses that the kernel took. */
+    @SuppressWarnings("MixedMutabilityReturnType")
     private List<Assignment> assign(List<VirtualAddress> addresses, Map<AddressKey, String> failures)
             throws IOException {
         if (addresses.isEmpty()) {

@@ -56,7 +56,7 @@ public final class ArrivalCleaner implements AutoCloseable {
     private synchronized void schedule(Set<InetAddress> pending, Collection<InetAddress> addresses, Duration delay) {
         try {
             if (pending.isEmpty() && !addresses.isEmpty()) {
-                var unused = worker.schedule(() -> clearNow(drain(pending)), delay.toNanos(), TimeUnit.NANOSECONDS);
+                var _ = worker.schedule(() -> clearNow(drain(pending)), delay.toNanos(), TimeUnit.NANOSECONDS);
             }
             pending.addAll(addresses);
         } catch (OutOfMemoryError e) { // The host has no thread left.

@@ -153,9 +153,7 @@ public final class GatewayProbe implements AutoCloseable {
             throw noCarrier(link);
         }
         AddressKey key = new AddressKey(index, address);
-        listeners
-                .computeIfAbsent(index, unused -> ClaimListener.ofAnswers(kernel))
-                .listenFor(key);
+        listeners.computeIfAbsent(index, _ -> ClaimListener.ofAnswers(kernel)).listenFor(key);
         return key;
     }
 

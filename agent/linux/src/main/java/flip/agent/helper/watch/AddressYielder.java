@@ -82,6 +82,7 @@ final class AddressYielder {
     }
 
     /** Asks the agent if that is due. Returns the addresses to give up now, each with the MAC of its rival. */
+    @SuppressWarnings("MixedMutabilityReturnType")
     Map<String, String> runDue(Moment now) {
         if (nextDue().isAfter(now)) {
             return Map.of();

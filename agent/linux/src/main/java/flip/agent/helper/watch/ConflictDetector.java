@@ -68,7 +68,7 @@ final class ConflictDetector implements AutoCloseable {
         specs.put(name, address.spec());
         WatchedInterface watched = interfaceOf(address.spec());
         watched.names
-                .computeIfAbsent(address.address(), unused -> new ArrayList<>(1))
+                .computeIfAbsent(address.address(), _ -> new ArrayList<>(1))
                 .add(name);
         watched.listen(address.index(), Set.of(address.address()));
     }

@@ -52,7 +52,7 @@ final class RivalReporter {
         }
         deferred.remove(name);
         recent.add(new Report(name, mac, now.plus(WINDOW)));
-        recentMacs.computeIfAbsent(name, unused -> new HashSet<>()).add(mac);
+        recentMacs.computeIfAbsent(name, _ -> new HashSet<>()).add(mac);
         channel.send("rival", name, mac);
     }
 

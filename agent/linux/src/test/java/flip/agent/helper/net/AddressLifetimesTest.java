@@ -197,6 +197,7 @@ class AddressLifetimesTest {
             }
         }
 
+        @SuppressWarnings("MixedMutabilityReturnType")
         private List<NetlinkMessage> answer(NetlinkMessage request) throws IOException {
             List<NetlinkMessage> entries = new ArrayList<>(present.values());
             if (request.type() == stalledType) {
