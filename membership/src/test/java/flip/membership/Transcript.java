@@ -106,11 +106,10 @@ final class Transcript {
                         ? "from " + relay.inner().header().sender() + ": " + words
                         : "pass on to " + relay.target() + ": " + words;
             }
-            case Message.Prepare prepare -> {
-                yield "promise ballot "
+            case Message.Prepare prepare ->
+                "promise ballot "
                         + prepare.round().ballot()
                         + (prepare.changes().isEmpty() ? "" : "; shall " + changes(prepare) + "?");
-            }
             case Message.Promised promised ->
                 "promised" + promised.votes().stream().map(Transcript::words).collect(joining());
             case Message.Accept accept -> "accept view " + words(accept.view());
