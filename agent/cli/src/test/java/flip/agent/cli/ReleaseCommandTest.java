@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import flip.agent.cli.StoppedAgentFixture.Ended;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.disk.StateFile;
+import flip.agent.script.StartedScripts;
+import flip.systems.catalog.DatumName;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -75,6 +77,19 @@ class ReleaseCommandTest {
         assertThat(Files.readAllLines(done()))
                 .containsExactly(
                         "flip1 192.168.0.9 {\"interface\":\"lo0\"}", "flip1 192.168.0.9 {\"interface\":\"eth7\"}");
+    }
+
+    @Test
+    void aReleasedItemNoLongerCountsAsStarted() throws Exception {
+        Path file = Documented.in(folder, data());
+        host.remember("flip1", List.of("192.168.0.9"), "lo0");
+        DatumName item = new DatumName("ip", "192.168.0.9");
+        StartedScripts started = StartedScripts.in(data());
+        started.add(item);
+
+        release(file, "-n", "flip1");
+
+        assertThat(started.contains(item)).isFalse();
     }
 
     @Test

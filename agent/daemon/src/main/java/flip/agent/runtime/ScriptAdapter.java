@@ -4,7 +4,9 @@ import flip.agent.os.Threads;
 import flip.agent.script.ScriptResolver.Found;
 import flip.agent.script.ScriptRun;
 import flip.agent.script.ScriptRunner;
+import flip.agent.script.StartedScripts;
 import flip.agent.telemetry.Events;
+import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Verb;
 import flip.systems.event.Run;
 import flip.systems.event.RunOutcome;
@@ -25,13 +27,13 @@ public final class ScriptAdapter {
     private static final Logger log = LoggerFactory.getLogger("flip.scripts");
 
     private final ScriptRunner runner;
-
+    private final StartedScripts started;
     private final Path workingDirectory;
 
-    public ScriptAdapter(ScriptRunner runner, Path workingDirectory) {
-
+    public ScriptAdapter(ScriptRunner runner, Path dataDir) {
         this.runner = runner;
-        this.workingDirectory = workingDirectory;
+        this.started = StartedScripts.in(dataDir);
+        this.workingDirectory = dataDir;
     }
 
     /**
@@ -46,6 +48,7 @@ public final class ScriptAdapter {
             ended.accept(run.id(), new RunOutcome.NotStarted(refusal.get()));
             return;
         }
+        DatumName item = new DatumName(run.system(), run.datum());
         String what = run.system() + " " + run.datum() + ": " + run.script();
         log.debug("{} starts ({})", what, run.verb());
         Threads.reportIfFails(runner.run(
@@ -59,9 +62,24 @@ public final class ScriptAdapter {
                                 run.verb() == Verb.DOWN,
                                 run.verb() == Verb.ALIVE ? leaseLeft : ScriptRun.NO_LEASE,
                                 run.supervision().execution().user()),
-                        line -> Events.scriptSaid(run.system(), run.datum(), run.script(), line))
+                        line -> Events.scriptSaid(run.system(), run.datum(), run.script(), line),
+                        () -> {
+                            if (run.verb() == Verb.ALIVE) {
+                                started.add(item);
+                            }
+                        })
                 .exceptionally(fault -> new RunOutcome.Failed(Duration.ZERO, "the run failed inside flip: " + fault))
-                .thenAccept(outcome -> ended.accept(run.id(), outcome)));
+                .thenAccept(outcome -> {
+                    if (run.verb() == Verb.DOWN && outcome instanceof RunOutcome.Succeeded) {
+                        started.remove(item);
+                    }
+                    ended.accept(run.id(), outcome);
+                }));
+    }
+
+    /** Forgets an item of which an operator has confirmed that it has stopped. This never blocks. */
+    public void forget(DatumName item) {
+        started.removeAsync(item);
     }
 
     /** Tells why a script or driver cannot be started. Empty if it can. */

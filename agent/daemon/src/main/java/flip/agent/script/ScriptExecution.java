@@ -58,6 +58,7 @@ final class ScriptExecution implements Runnable {
 
     private final ScriptRun run;
     private final Consumer<String> sink;
+    private final Runnable beforeLaunch;
     private final ScriptResolver folders;
     private final PipePool pipes;
     private final ProcessThreads threads;
@@ -88,6 +89,7 @@ final class ScriptExecution implements Runnable {
     /**
      * Makes a run that waits.
      *
+     * @param beforeLaunch called when the script has been found, and is about to start
      * @param grace time between TERM and KILL, unless the caller that ends the run gives a shorter one
      * @param mark text that no other run has; it finds everything that this run started
      * @param onStuck called with the reason when the thread of this run hangs for good
@@ -95,6 +97,7 @@ final class ScriptExecution implements Runnable {
     ScriptExecution(
             ScriptRun run,
             Consumer<String> sink,
+            Runnable beforeLaunch,
             ScriptResolver folders,
             PipePool pipes,
             ProcessThreads threads,
@@ -104,6 +107,7 @@ final class ScriptExecution implements Runnable {
             BiConsumer<ScriptExecution, String> onStuck) {
         this.run = run;
         this.sink = sink;
+        this.beforeLaunch = beforeLaunch;
         this.folders = folders;
         this.pipes = pipes;
         this.threads = threads;
@@ -233,6 +237,9 @@ final class ScriptExecution implements Runnable {
         if (!run.input().isEmpty()) {
             prepared.redirectInput(ProcessBuilder.Redirect.PIPE);
         }
+        if (mayLaunch(run.leaseLeft().get())) {
+            beforeLaunch.run();
+        }
         beginLaunch(prepared.environment());
         Process process = prepared.start();
         // Runs on another thread than the reader, because the output of the script may fill the
@@ -266,11 +273,15 @@ final class ScriptExecution implements Runnable {
      */
     private synchronized void beginLaunch(Map<String, String> environment) throws LaunchRefusedException {
         Duration left = run.leaseLeft().get();
-        if (isOver() || left.isNegative() || left.isZero()) {
+        if (!mayLaunch(left)) {
             throw new LaunchRefusedException();
         }
         environment.computeIfPresent(ScriptEnvironment.LEASE_MILLIS, (name, asked) -> Long.toString(left.toMillis()));
         stage = Stage.STARTED;
+    }
+
+    private boolean mayLaunch(Duration leaseLeft) {
+        return !isOver() && leaseLeft.isPositive();
     }
 
     private synchronized void started(Process process) {

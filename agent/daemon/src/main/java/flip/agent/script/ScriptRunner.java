@@ -123,7 +123,16 @@ public final class ScriptRunner implements AutoCloseable {
      *     block
      */
     public CompletableFuture<RunOutcome> run(ScriptRun run, Consumer<String> sink) {
-        return submit(execution(run, sink));
+        return run(run, sink, () -> {});
+    }
+
+    /**
+     * Like {@link #run(ScriptRun, Consumer)}, with a last step before the script starts.
+     *
+     * @param beforeLaunch called on the thread of the run, unless it is clear by then that the script will not start
+     */
+    public CompletableFuture<RunOutcome> run(ScriptRun run, Consumer<String> sink, Runnable beforeLaunch) {
+        return submit(execution(run, sink, beforeLaunch));
     }
 
     /**
@@ -134,15 +143,16 @@ public final class ScriptRunner implements AutoCloseable {
         if (unkillableChecks.mustWait(run)) {
             return CompletableFuture.completedFuture(new RunOutcome.NotStarted(STILL_HANGS));
         }
-        ScriptExecution execution = execution(run, sink);
+        ScriptExecution execution = execution(run, sink, () -> {});
         return submit(execution)
                 .whenComplete((outcome, failure) -> unkillableChecks.ended(run, execution::hasSurvivors));
     }
 
-    private ScriptExecution execution(ScriptRun run, Consumer<String> sink) {
+    private ScriptExecution execution(ScriptRun run, Consumer<String> sink, Runnable beforeLaunch) {
         return new ScriptExecution(
                 run,
                 sink,
+                beforeLaunch,
                 run.id() == WARM_UP ? new ScriptResolver(List.of()) : folders,
                 pipes,
                 threads,

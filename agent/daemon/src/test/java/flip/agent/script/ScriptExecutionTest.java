@@ -62,6 +62,7 @@ class ScriptExecutionTest {
         return new ScriptExecution(
                 run,
                 line -> {},
+                () -> {},
                 new ScriptResolver(List.of(scripts.folder), this::slowly),
                 pipes,
                 threads,

@@ -9,8 +9,10 @@ import flip.agent.driver.DriverTimeouts;
 import flip.agent.os.Threads;
 import flip.agent.script.ScriptRun;
 import flip.agent.script.ScriptRunner;
+import flip.agent.script.StartedScripts;
 import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.Datum;
+import flip.systems.catalog.DatumName;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
@@ -40,7 +42,7 @@ final class ReleaseRuns implements AutoCloseable {
     private final ScriptRunner runner;
     private final DriverRegistry drivers;
     private final ReleaseList list;
-
+    private final StartedScripts started;
     private final Path workingDirectory;
     private final AtomicLong runs = new AtomicLong();
     private final Table<String, Step, ExecutorService> executors = HashBasedTable.create();
@@ -51,6 +53,7 @@ final class ReleaseRuns implements AutoCloseable {
         this.list = list;
 
         Path dataDir = list.releaseTarget().dataDir();
+        this.started = StartedScripts.in(dataDir);
         this.workingDirectory = Files.isDirectory(dataDir) ? dataDir : Path.of("/");
     }
 
@@ -110,6 +113,10 @@ final class ReleaseRuns implements AutoCloseable {
                     failure = failure.or(() -> reason);
                 }
             }
+        }
+        if (step == Step.SCRIPTS && failure.isEmpty()) {
+            ConfiguredDatum any = variants.iterator().next();
+            started.remove(new DatumName(any.spec().name(), any.datum().id()));
         }
         return failure;
     }

@@ -3,6 +3,7 @@ package flip.agent.control.change;
 import com.google.common.collect.Comparators;
 import flip.agent.api.CommandException;
 import flip.agent.config.edit.ConfigDifferences;
+import flip.agent.os.HostBoot;
 import flip.agent.runtime.ClusterAccess;
 import flip.agent.runtime.ClusterAccess.Agreed;
 import flip.membership.protocol.Moment;

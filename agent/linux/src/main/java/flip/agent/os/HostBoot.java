@@ -1,6 +1,5 @@
-package flip.agent.control.change;
+package flip.agent.os;
 
-import flip.agent.os.ProcessLauncher;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +21,7 @@ public final class HostBoot {
     }
 
     /** Returns whether systemd is shutting the host down. This starts a process, and waits for it. */
-    static boolean isShuttingDown() {
+    public static boolean isShuttingDown() {
         return ProcessLauncher.run(List.of("systemctl", "is-system-running"))
                 .output()
                 .startsWith("stopping");
