@@ -62,7 +62,7 @@ public final class NoStalePrimary implements Invariant {
         for (SystemSpec spec : document.systems().values()) {
             Past past = systems.computeIfAbsent(spec.name(), it -> new Past());
             Set<ServerId> owners = Placement.allOwners(spec, view);
-            if (spec.hasSinglePrimary()) {
+            if (spec.tracksStalePrimaries()) {
                 follow(past, spec, choice.before().get(), view, owners);
                 boolean isSettled = !owners.isEmpty() && !document.revision().isPaused();
                 past.lastHolders = new TreeSet<>(isSettled ? owners : past.lastHolders);

@@ -12,7 +12,7 @@ public record AgentVersion(long level, String name) {
      * Protocol level of this code. It rises with each addition to the view or the document that affects owners or
      * quorums.
      */
-    public static final long LEVEL = 2;
+    public static final long LEVEL = 3;
 
     /** Longest name, in bytes of UTF-8. */
     public static final int MAX_NAME_BYTES = 32;

@@ -22,6 +22,7 @@ import java.util.regex.Pattern;
  * @param fall failures in a row after which the check fails
  * @param failure fitness of the server while the check fails
  * @param role whether the check tells the primary from the standbys. Then its failure is no fault
+ * @param authoritative whether a role check asks whoever chooses the primary, such as Patroni, instead of the service
  * @param penalty weight of a failure, by which deprioritized servers are ranked; 0 if the check has none
  * @param http what an http check accepts
  * @param user user of a command, if it is not that of the agent
@@ -36,11 +37,15 @@ public record HealthCheck(
         int fall,
         Fitness failure,
         boolean role,
+        boolean authoritative,
         int penalty,
         HttpOptions http,
         Optional<RunAs> user) {
     /** Highest penalty of one check. */
     public static final int MAX_PENALTY = 1000;
+
+    /** Protocol level of the first agents that can read {@code authoritative}. */
+    public static final long AUTHORITATIVE_LEVEL = 3;
 
     /** A URL. Its groups are the scheme, and the host with the path. */
     private static final Pattern URL = Pattern.compile("(?<![A-Za-z])([A-Za-z]+://)(?:[^\\s/?#]*@)?([^\\s?#]*)\\S*");
@@ -68,6 +73,7 @@ public record HealthCheck(
                 fall,
                 failure,
                 false,
+                false,
                 0,
                 HttpOptions.DEFAULT,
                 Optional.empty());
@@ -94,7 +100,13 @@ public record HealthCheck(
 
     /** Returns this check with another role and penalty. */
     public HealthCheck with(boolean role, int penalty) {
-        return new HealthCheck(kind, words, exists, interval, timeout, rise, fall, failure, role, penalty, http, user);
+        return new HealthCheck(
+                kind, words, exists, interval, timeout, rise, fall, failure, role, false, penalty, http, user);
+    }
+
+    /** Returns this check as an authoritative role check. */
+    public HealthCheck asAuthoritative() {
+        return new HealthCheck(kind, words, exists, interval, timeout, rise, fall, failure, true, true, 0, http, user);
     }
 
     /**
@@ -102,10 +114,14 @@ public record HealthCheck(
      * so two checks that run the same test become equal.
      */
     public HealthCheck withoutThresholds() {
-        return new HealthCheck(kind, words, exists, interval, timeout, 1, 1, Fitness.UNFIT, false, 0, http, user);
+        return new HealthCheck(
+                kind, words, exists, interval, timeout, 1, 1, Fitness.UNFIT, false, false, 0, http, user);
     }
 
-    /** Identifies this check among those of its system. It changes with each setting. */
+    /**
+     * Identifies this check among those of its system. It changes with each setting except {@code authoritative}, which
+     * only placement reads.
+     */
     public long id() {
         return Wire.digest(List.of(
                         kind,

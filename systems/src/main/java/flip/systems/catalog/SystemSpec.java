@@ -199,6 +199,16 @@ public record SystemSpec(
         return hasRoleCheck() && kind != Kind.REPLICATE;
     }
 
+    /** Returns whether a role check asks whoever chooses the primary, so that its answer is never out of date. */
+    public boolean hasAuthoritativeRoleCheck() {
+        return supervision.health().stream().anyMatch(HealthCheck::authoritative);
+    }
+
+    /** Returns whether flip itself has to tell the real primary from a former one that has come back. */
+    public boolean tracksStalePrimaries() {
+        return hasSinglePrimary() && !hasAuthoritativeRoleCheck();
+    }
+
     /**
      * Returns whether a leader or a primary decides where the data are. They then return to their preferred server only
      * on an operator's order.

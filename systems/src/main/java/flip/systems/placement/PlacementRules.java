@@ -77,7 +77,7 @@ public final class PlacementRules {
                 .configVersion()
                 .equals(document.configuration().configVersion());
         failbacks = isRevised ? revision.failbacksSince(former.revision(), spec.name()) : Revision.Failbacks.NONE;
-        primaries = spec.hasSinglePrimary()
+        primaries = spec.tracksStalePrimaries()
                 ? Optional.of(new StalePrimaries(spec, former, before, document, view))
                 : Optional.empty();
         candidates = new Candidates(

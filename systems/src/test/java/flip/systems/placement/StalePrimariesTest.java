@@ -34,6 +34,10 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class StalePrimariesTest {
     private static final List<String> NAMES = List.of("a", "b", "c");
+    private static final Duration SECOND = Duration.ofSeconds(1);
+    private static final HealthCheck ROLE = new HealthCheck(
+                    HealthCheck.Kind.PROCESS, ImmutableList.of("primary"), true, SECOND, SECOND, 1, 1, Fitness.UNFIT)
+            .with(true, 0);
 
     private ClusterSpec document = document(0, NAMES);
     private View view = Given.view(1, document);
@@ -58,6 +62,31 @@ class StalePrimariesTest {
 
         assertThat(Placement.allOwners(spec(), view)).as(story).containsExactlyElementsOf(ids(owner));
         assertThat(Primaries.stale(spec(), view)).as(story).containsExactlyElementsOf(ids(stale));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            PR. .R. .P. .R. PR. | a | a switchover and back, while the agent of a is stopped
+            PR. .P. PP.         | b | the owner keeps the address while a preferred server passes too
+            PR. .P. PP. PR.     | a | the address moves once only the other server passes
+            """)
+    void anAuthoritativeRoleCheckMakesNobodyStale(String views, String owner, String story) {
+        ClusterSpec authoritative = document(1, NAMES, ROLE.asAuthoritative());
+
+        Stream.of(views.split(" ")).forEach(it -> place(authoritative, it));
+
+        assertThat(Placement.allOwners(spec(), view)).as(story).containsExactlyElementsOf(ids(owner));
+        assertThat(Primaries.stale(spec(), view)).as(story).isEmpty();
+    }
+
+    @Test
+    void aMarkEndsWhenTheRoleCheckBecomesAuthoritative() {
+        Stream.of("PR.", ".P.", "PR.").forEach(it -> place(document, it));
+        assertThat(Placement.allOwners(spec(), view)).isEmpty();
+
+        place(document(1, NAMES, ROLE.asAuthoritative()), "PR.");
+
+        assertThat(Placement.allOwners(spec(), view)).containsExactly(Given.id("a"));
     }
 
     /** That version neither notes that a was a live replica, nor removes the mark. */
@@ -114,17 +143,10 @@ class StalePrimariesTest {
     }
 
     private static ClusterSpec document(int version, List<String> carriers) {
-        Duration second = Duration.ofSeconds(1);
-        HealthCheck role = new HealthCheck(
-                        HealthCheck.Kind.PROCESS,
-                        ImmutableList.of("primary"),
-                        true,
-                        second,
-                        second,
-                        1,
-                        1,
-                        Fitness.UNFIT)
-                .with(true, 0);
+        return document(version, carriers, ROLE);
+    }
+
+    private static ClusterSpec document(int version, List<String> carriers, HealthCheck role) {
         return Given.clusterSpec(
                 version,
                 NAMES.stream().map(Given::server).toList(),

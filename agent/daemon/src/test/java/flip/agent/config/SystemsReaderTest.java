@@ -164,6 +164,7 @@ class SystemsReaderTest {
     @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
                     'file': '/x', 'penalty': 0                              | from 1 to 1000
                     'file': '/x', 'penalty': 1, 'then': 'release'           | cannot make it unhealthy
+                    'file': '/x', 'authoritative': true                     | only a role check
                     'file': '/x', 'role': true, 'penalty': 1                | is a replica
                     'file': '/x', 'role': true, 'then': 'avoid'             | is a replica
                     'file': '/x', 'status': 200                             | only to an "http" check

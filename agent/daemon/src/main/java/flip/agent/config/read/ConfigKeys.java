@@ -109,6 +109,7 @@ public record ConfigKeys(String of, ImmutableSortedSet<String> known, ImmutableS
                     "fall",
                     "then",
                     "role",
+                    "authoritative",
                     "penalty",
                     "status",
                     "ca_file",

@@ -75,6 +75,7 @@ final class HealthCheckReader {
                 check.integer("fall", 1, 1000).orElse(3L).intValue(),
                 failure(check),
                 role(check),
+                authoritative(check),
                 check.integer("penalty", 1, HealthCheck.MAX_PENALTY).orElse(0L).intValue(),
                 HttpOptionsReader.read(check),
                 ProgramReader.user(check, List.of("command"))));
@@ -111,6 +112,15 @@ final class HealthCheckReader {
                     "Remove \"follow\" or \"role\".");
         }
         return true;
+    }
+
+    private static boolean authoritative(JsonFields check) {
+        boolean authoritative = check.flag("authoritative").orElse(false);
+        if (authoritative && !check.flag("role").orElse(false)) {
+            check.refuse(
+                    "authoritative", "only a role check can be authoritative", "Add \"role\": true, or remove it.");
+        }
+        return authoritative;
     }
 
     private static String target(JsonFields check, Kind kind) {

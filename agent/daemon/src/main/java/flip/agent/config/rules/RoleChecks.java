@@ -15,7 +15,7 @@ final class RoleChecks {
 
     static void check(WrittenSystem system, Problems problems) {
         List<WrittenCheck> checks = system.health();
-        if (!system.spec().hasSinglePrimary() || checks.stream().anyMatch(it -> canShowReadiness(it.check()))) {
+        if (!system.spec().tracksStalePrimaries() || checks.stream().anyMatch(it -> canShowReadiness(it.check()))) {
             return;
         }
         checks.stream()

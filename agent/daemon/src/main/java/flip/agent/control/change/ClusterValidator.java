@@ -20,6 +20,8 @@ import flip.membership.protocol.Roster;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.HealthCheck;
+import flip.systems.catalog.RefusedChangeException;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.command.NewCheck;
 import flip.systems.placement.Placement;
@@ -97,10 +99,12 @@ public final class ClusterValidator {
      * Checks a configuration here and on the other servers. Blocks for a few seconds at most.
      *
      * @param atStart whether servers that are not up are asked, too. They may all be starting
+     * @throws RefusedChangeException if it brings a setting that some server may be too old to read
      */
     public Result validate(Agreed agreed, ClusterSpec next, boolean atStart) {
         Roster before = agreed.clusterSpec().configuration().roster();
         List<Server> servers = next.configuration().roster().servers();
+        requireReadable(agreed.clusterSpec(), next);
         Set<ServerId> asked = new TreeSet<>();
         next.systems().values().forEach(spec -> asked.addAll(spec.servers()));
         servers.stream()
@@ -117,6 +121,25 @@ public final class ClusterValidator {
                 .or(() -> host.whyNotOffered(agreed.clusterSpec(), next))
                 .or(() -> whyNoPathIsLeft(servers));
         return refusal.map(Result::refused).orElseGet(() -> ask(asked, agreed, next));
+    }
+
+    /** Asking the servers is not enough, because that leaves out the arbiters and the servers that are down. */
+    private void requireReadable(ClusterSpec before, ClusterSpec next) {
+        if (hasAuthoritativeRoleCheck(next) && !hasAuthoritativeRoleCheck(before)) {
+            List<ServerId> staying = before.configuration().roster().ids().stream()
+                    .filter(next.configuration().roster().ids()::contains)
+                    .toList();
+            OlderAgents.requireNone(
+                    staying,
+                    host.self(),
+                    cluster.versions(),
+                    HealthCheck.AUTHORITATIVE_LEVEL,
+                    "with an authoritative role check");
+        }
+    }
+
+    private static boolean hasAuthoritativeRoleCheck(ClusterSpec spec) {
+        return spec.systems().values().stream().anyMatch(SystemSpec::hasAuthoritativeRoleCheck);
     }
 
     /** A firewall may block a new address or port. Without a quorum, nobody could undo the change. */

@@ -9,6 +9,7 @@ import com.google.common.collect.Maps;
 import com.google.gson.JsonPrimitive;
 import flip.agent.api.CommandResponse;
 import flip.agent.config.AgreedSpecReader;
+import flip.membership.protocol.AgentVersion;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
@@ -294,6 +295,25 @@ class ApplyTest {
         cluster.silent = Set.of(new ServerId("b"));
 
         assertThatThrownBy(() -> apply(file, false)).hasMessageContainingAll("tcp 127.0.0.1:18", "--force");
+    }
+
+    @Test
+    void anAuthoritativeRoleCheckWaitsUntilEveryServerCanReadIt() {
+        String file = withCheck(", 'role': true, 'authoritative': true");
+        ServerId withoutSystem = new ServerId("d");
+        assertThatThrownBy(() -> apply(file, true)).hasMessageContainingAll("has not heard from d", "authoritative");
+
+        cluster.versions.put(withoutSystem, new AgentVersion(2, "2.0.0"));
+        assertThatThrownBy(() -> apply(file, true))
+                .hasMessageContainingAll("d is on an older version", "authoritative");
+
+        cluster.versions.put(withoutSystem, new AgentVersion(3, "3.0.0"));
+        apply(file, false);
+        assertThat(cluster.document.systems().values()).anyMatch(it -> it.hasAuthoritativeRoleCheck());
+
+        // No older agent can have joined since, so a server that is away does not block further changes.
+        cluster.versions.remove(withoutSystem);
+        apply(file.replace("'role'", "'fall': 9, 'role'"), false);
     }
 
     @Test
