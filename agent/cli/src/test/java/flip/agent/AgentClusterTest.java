@@ -774,7 +774,7 @@ class AgentClusterTest {
                    "flip1": {"priority": 1, "ip": "127.0.0.1", "port": %d, "systems": ["ip"]},
                    "flip2": {"ip": "127.0.0.1", "port": %d}%s},
                  "cluster": {"system": {"ip": {
-                   "type": "shard", "alive": "up", "down": "down", "data": [%s]}}}}
+                   "type": "shard", "alive": "up", "down": "down", "guard": 200, "data": [%s]}}}}
                 """.formatted(
                         id,
                         version,

@@ -56,12 +56,14 @@ class PartitionSettingsTest {
     @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
         ~~                | OWN                                                                                 | 10000
         ~~                | OWN, 'timeout': '3 s'                                                               | 3000
-        ~~                | OWN, 'timeout': '3 s', 'script_timeout': '2 min'                                    | 10000
+        ~~                | OWN, 'timeout': '3 s', 'script_timeout': '2 min'                                    | 120000
         ~~                | OWN, 'guard': '2 s'                                                                 | 2000
         ~~                | OWN, 'guard': 100                                                                   | 375
         ~~                | OWN, 'no_quorum_policy': 'freeze'                                                   | 375
         'profile': 'wan', | OWN                                                                                 | 10000
-        'guard': 500,     | OWN                                                                                 | 500
+        'guard': 500,     | OWN                                                                                 | 10000
+        'guard': '30 s',  | OWN                                                                                 | 30000
+        'guard': 500,     | OWN, 'guard': '2 s'                                                                 | 2000
         'guard': 500,     | OWN, 'guard': '1 min'                                                               | 60000
         ~~                | 'driver': 'ip_driver', 'alive': 'promote', 'down': 'demote', 'data': ['10.0.0.1']   | 10000
         ~~                | 'driver': 'ip_driver', 'alive': 'route', 'down': '/bin/true', 'data': ['10.0.0.1']  | 375
@@ -69,7 +71,7 @@ class PartitionSettingsTest {
         ~~                | 'alive': 'ip_up', 'down': 'ip_down', 'data': ['10.0.0.1'], 'no_quorum_policy': 'stop' | 375
         ~~                | 'run': 'worker'                                                                     | 375
         """)
-    void aDownScriptOfTheUserGetsTenSecondsUnlessTheFileSaysOtherwise(String clusterKeys, String keys, long millis) {
+    void aDownScriptOfTheUserGetsItsTimeLimitUnlessItsSystemHasAGuard(String clusterKeys, String keys, long millis) {
         ClusterSpec cluster = read(clusterKeys, keys);
 
         SystemSpec system = Objects.requireNonNull(cluster.systems().get("s"));
@@ -105,5 +107,14 @@ class PartitionSettingsTest {
                         .contains("For s they wait 11 s", "\"guard\" of 10 s", "such as \"guard\": \"2 s\""));
         assertThat(Guarantees.of(read("", "OWN, 'guard': '2 s'")).sentences())
                 .anySatisfy(it -> assertThat(it).contains("For s they wait 3 s").doesNotContain("default"));
+    }
+
+    @Test
+    void validatePointsOutADefaultAboveTenSeconds() {
+        assertThat(Guarantees.of(read("", "OWN, 'script_timeout': '2 min'")).sentences())
+                .anySatisfy(it -> assertThat(it).contains("For s they wait", "unusually long", "time limit"));
+        assertThat(Guarantees.of(read("", "OWN")).sentences()).noneMatch(it -> it.contains("unusually long"));
+        assertThat(Guarantees.of(read("", "OWN, 'guard': '2 min'")).sentences())
+                .noneMatch(it -> it.contains("unusually long"));
     }
 }

@@ -112,7 +112,7 @@ class SlowReleasesTest {
         String text = spec(100, "stop", true)
                 .configuration()
                 .text()
-                .replace("\"driver\"", "\"alive\": \"u\", \"down\": \"d\", \"driver\"");
+                .replace("\"driver\"", "\"alive\": \"u\", \"down\": \"d\", \"guard\": 100, \"driver\"");
         ResourceAgent scripts = new ResourceAgent.Scripts("u", "d");
         try (SlowReleases releases = new SlowReleases(folder)) {
             releases.use(new AgreedSpecReader(new ServerId("a")).read(text));

@@ -54,7 +54,7 @@ public final class TrackedCluster {
         "c": {"ip": "127.0.0.1", "port": 3}
       },
       "cluster": {"system": {"s": {
-        "alive": "alive", "down": "down", "type": "shard", "no_quorum_policy": "stop",
+        "alive": "alive", "down": "/bin/true", "type": "shard", "no_quorum_policy": "stop",
         "parallel": 64, "data": DATA
       }}}
     }
@@ -72,10 +72,10 @@ public final class TrackedCluster {
       },
       "cluster": {"system": {
         "pool": {
-          "alive": "alive", "down": "down", "no_quorum_policy": "stop",
+          "alive": "alive", "down": "/bin/true", "no_quorum_policy": "stop",
           "data": ["10.0.0.1", "10.0.0.2", "10.0.0.3", "10.0.0.4", "10.0.0.5", "10.0.0.6", "10.0.0.7", "10.0.0.8"]
         },
-        "jobs": {"alive": "alive", "down": "down", "no_quorum_policy": "stop", "data": DATA}
+        "jobs": {"alive": "alive", "down": "/bin/true", "no_quorum_policy": "stop", "data": DATA}
       }}
     }
     """;
@@ -114,7 +114,7 @@ public final class TrackedCluster {
                 """;
         return new TrackedCluster(
                 CONFIGURATION
-                        .replace("\"alive\": \"alive\", \"down\": \"down\"", keys)
+                        .replace("\"alive\": \"alive\", \"down\": \"/bin/true\"", keys)
                         .replace("DATA", "[\"10.0.0.50\"]"),
                 1,
                 "");
@@ -123,7 +123,9 @@ public final class TrackedCluster {
     /** Forms a cluster whose datum is held by the driver {@code my_driver}, which has the last will of a. */
     static TrackedCluster driven() {
         TrackedCluster cluster = new TrackedCluster(
-                CONFIGURATION.replace("\"alive\": \"alive\", \"down\": \"down\"", "\"driver\": \"my_driver\""), 1, "");
+                CONFIGURATION.replace("\"alive\": \"alive\", \"down\": \"/bin/true\"", "\"driver\": \"my_driver\""),
+                1,
+                "");
         cluster.server("a").step(new Event.DriverReady("my_driver"));
         cluster.runFor(1);
         return cluster;

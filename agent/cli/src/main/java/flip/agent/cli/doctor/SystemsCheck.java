@@ -3,7 +3,9 @@ package flip.agent.cli.doctor;
 import flip.agent.api.StatusReport;
 import flip.agent.api.StatusReport.DriverReport;
 import flip.agent.config.AgreedSpecReader;
+import flip.agent.config.guarantees.Guarantees;
 import flip.agent.config.host.HostAddress;
+import flip.agent.config.json.Durations;
 import flip.agent.config.value.ScriptsDirs;
 import flip.agent.config.value.Settings;
 import flip.agent.config.value.WatchedAddresses;
@@ -11,6 +13,7 @@ import flip.agent.script.ProgramAllowlist;
 import flip.agent.script.ScriptResolver;
 import flip.agent.script.ScriptResolver.Found;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.Timing;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
@@ -20,13 +23,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Checks the scripts or driver of each system, and what remains when the agent is killed. */
+/** Checks the scripts or driver of each system, its guard, and what remains when the agent is killed. */
 final class SystemsCheck {
     private final List<SystemSpec> systems;
     private final ScriptResolver folders;
     private final List<String> unlisted;
     private final ScriptsDirs dirs;
     private final ServerId self;
+    private final Timing timing;
     private final Optional<StatusReport> agent;
 
     SystemsCheck(List<SystemSpec> systems, Settings settings, Optional<StatusReport> agent) {
@@ -40,6 +44,7 @@ final class SystemsCheck {
         this.unlisted = programs.leftOver();
         this.agent = agent;
         this.self = settings.self();
+        this.timing = settings.clusterSpec().configuration().timing();
         this.dirs = settings.scriptsDirs();
     }
 
@@ -56,7 +61,19 @@ final class SystemsCheck {
 
         unlisted.forEach(found -> findings.add(Finding.fail("programs", found, "add it to \"programs\"")));
         systems.stream().map(this::checkCleanup).forEach(findings::add);
+        systems.stream()
+                .filter(spec -> Guarantees.hasLongDefaultGuard(spec, timing))
+                .map(SystemsCheck::longGuard)
+                .forEach(findings::add);
         return findings;
+    }
+
+    private static Finding longGuard(SystemSpec spec) {
+        return Finding.warn(
+                "guard of " + spec.name(),
+                "is %s, the time limit of its \"down\" script, so a failover after a crash waits that long"
+                        .formatted(Durations.spelled(spec.ownGuard())),
+                Guarantees.GUARD_REMEDY);
     }
 
     private Finding resourceAgent(String name) {

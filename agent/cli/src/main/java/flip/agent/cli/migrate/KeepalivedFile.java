@@ -255,7 +255,6 @@ final class KeepalivedFile {
                 .orElseThrow();
         // keepalived gives up on a master after three adverts (RFC 5798, 6.1), and so does the profile vm for
         // advert_int 1.
-        // No guard is written, because it would replace the default guard of a "down" script that the user adds later.
         if (advert == 1000) {
             to.put("profile", "vm");
         } else {

@@ -218,6 +218,22 @@ class DoctorCommandTest {
                 .containsExactly(Level.WARN);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        "timeout": "10 s"                                 | 0
+        "timeout": "20 s"                                 | 1
+        "timeout": "20 s", "guard": "20 s"                | 0
+        "timeout": "20 s", "no_quorum_policy": "freeze"   | 0
+        """)
+    void aDefaultGuardAboveTenSecondsIsAWarning(String keys, int warnings) throws IOException {
+        Ended ended = doctor(file(SCRIPTS + ", " + keys, "{}"));
+
+        assertThat(ended.findings())
+                .filteredOn(each -> each.check().equals("guard of ip"))
+                .hasSize(warnings)
+                .allMatch(each -> each.level() == Level.WARN && each.found().startsWith("is 20 s"));
+    }
+
     @Test
     void aDiskSlowerThanTheGuardIsAWarning() {
         Finding slow = new DiskCheck(folder.resolve("data"), Duration.ZERO).finding();

@@ -171,7 +171,7 @@ class KeepalivedImportTest {
 
     @ParameterizedTest
     @CsvSource({"advert_int 1, profile:vm", "advert_int 2, 'gossip_interval:1000,ping_timeout:6000'"})
-    void theTimingsLeaveALaterDownScriptItsDefaultGuard(String line, String json) throws IOException {
+    void theTimingsFollowTheAdvertInterval(String line, String json) throws IOException {
         assertThat(run(base(line), "--priority=h2=101").json()).contains(json).doesNotContain("guard");
     }
 

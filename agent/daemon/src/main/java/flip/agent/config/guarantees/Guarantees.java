@@ -34,9 +34,13 @@ public record Guarantees(ImmutableList<String> sentences) {
     public static final String GATEWAY_PROMISE = "Weaker guarantee: " + Tiebreaker.GATEWAY_RISK + ".";
 
     /** What to do about the wait of a system whose configuration does not say how long its {@code down} takes. */
-    private static final String DEFAULT_GUARD_ADVICE =
-            "That is the default for a down script of your own. For a faster failover, write the longest time that"
-                    + " the script needs into the system, such as \"guard\": \"2 s\".";
+    public static final String GUARD_REMEDY =
+            "write the longest time that the script needs into the system, such as \"guard\": \"2 s\"";
+
+    /**
+     * A longer default guard is pointed out, because it may come from a time limit that was raised for {@code alive}.
+     */
+    private static final Duration USUAL_GUARD = Duration.ofSeconds(10);
 
     /** Works out the guarantees of a configuration. */
     public static Guarantees of(ClusterSpec clusterSpec) {
@@ -83,8 +87,24 @@ public record Guarantees(ImmutableList<String> sentences) {
                         system,
                         Durations.spelled(guard.time()),
                         guard.isDefault()
-                                ? DEFAULT_GUARD_ADVICE
+                                ? defaultGuardAdvice(guard)
                                 : "Lower it only if the release never takes that long.");
+    }
+
+    /** Returns whether a failover of the system waits unusually long, although nobody has written that guard. */
+    public static boolean hasLongDefaultGuard(SystemSpec spec, Timing timing) {
+        return isLongDefault(spec.guard()) && spec.ownGuard().compareTo(timing.guard()) > 0;
+    }
+
+    private static boolean isLongDefault(Guard guard) {
+        return guard.isDefault() && guard.time().compareTo(USUAL_GUARD) > 0;
+    }
+
+    private static String defaultGuardAdvice(Guard guard) {
+        return (isLongDefault(guard)
+                        ? "That is unusually long, because the default is"
+                        : "That is the default, which is")
+                + " the time limit of your down script. For a faster failover, " + GUARD_REMEDY + ".";
     }
 
     private static String agreement(ClusterConfig configuration) {
@@ -154,7 +174,7 @@ public record Guarantees(ImmutableList<String> sentences) {
                                         ProblemText.list(names),
                                         Durations.spelled(timing.pingTimeout().plus(guard.time())),
                                         Durations.spelled(guard.time()),
-                                        guard.isDefault() ? " " + DEFAULT_GUARD_ADVICE : "")));
+                                        guard.isDefault() ? " " + defaultGuardAdvice(guard) : "")));
         return sentences;
     }
 

@@ -65,7 +65,7 @@ public final class ClusterReader {
         long version = file.integer("version", 0, ClusterConfig.MAX_VERSION).orElse(0L);
         var _ = file.flag("managed_by_file"); // Commands read it from the text.
         List<WrittenSystem> systems = file.section("cluster", ConfigKeys.CLUSTER)
-                .map(cluster -> new SystemsReader(cluster, servers, self, file.has("guard")).read())
+                .map(cluster -> new SystemsReader(cluster, servers, self).read())
                 .orElse(List.of());
         return new WrittenCluster(
                 file.positions(),

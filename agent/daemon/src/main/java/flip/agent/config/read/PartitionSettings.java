@@ -1,6 +1,5 @@
 package flip.agent.config.read;
 
-import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import flip.agent.config.value.WatchedAddresses;
@@ -25,9 +24,6 @@ import java.util.Optional;
 final class PartitionSettings {
     private static final ImmutableMap<String, NoQuorumPolicy> POLICIES =
             ImmutableMap.of("freeze", NoQuorumPolicy.FREEZE, "stop", NoQuorumPolicy.STOP);
-
-    /** The time that a user's own {@code down} script gets, unless the configuration says how long it needs. */
-    private static final Duration DEFAULT_GUARD = Duration.ofSeconds(10);
 
     /** What flip's own messages suggest for a {@code down} that has nothing to do. */
     private static final ImmutableSet<String> NO_OP_SCRIPTS = ImmutableSet.of("/bin/true", "/usr/bin/true");
@@ -57,12 +53,11 @@ final class PartitionSettings {
     }
 
     /**
-     * Reads the guard of a system whose other settings are known.
-     *
-     * @param hasClusterGuard whether the file writes a {@code guard} for the cluster, by which its author has already
-     *     said how long the scripts need
+     * Reads the guard of a system whose other settings are known. A user's own {@code down} may take as long as its
+     * time limit allows, so that is the default. The cluster's guard counts only if it is longer, because a short one
+     * was probably written for the addresses.
      */
-    static Guard guard(JsonFields system, SystemSpec spec, boolean hasClusterGuard) {
+    static Guard guard(JsonFields system, SystemSpec spec) {
         Optional<Guard> written = system.duration("guard", Duration.ofMillis(1)).map(it -> new Guard(it, false));
         if (written.isPresent()) {
             if (spec.with(written.get()).ownGuard().isZero()) {
@@ -76,9 +71,7 @@ final class PartitionSettings {
             }
             return written.get();
         }
-        return hasOwnDown(spec) && !hasClusterGuard
-                ? new Guard(Comparators.min(DEFAULT_GUARD, spec.timeout(Step.SCRIPTS)), true)
-                : Guard.NONE;
+        return hasOwnDown(spec) ? new Guard(spec.timeout(Step.SCRIPTS), true) : Guard.NONE;
     }
 
     private static boolean hasOwnDown(SystemSpec spec) {

@@ -53,12 +53,9 @@ final class SystemsReader {
     private final Problems problems;
     private final ImmutableList<ServerEntry> servers;
     private final Optional<ServerId> self;
-    private final boolean hasClusterGuard;
     private final ScriptConfigs configs;
 
-    SystemsReader(
-            JsonFields cluster, ImmutableList<ServerEntry> servers, Optional<ServerId> self, boolean hasClusterGuard) {
-        this.hasClusterGuard = hasClusterGuard;
+    SystemsReader(JsonFields cluster, ImmutableList<ServerEntry> servers, Optional<ServerId> self) {
         this.cluster = cluster;
         this.problems = cluster.problems();
         this.servers = servers;
@@ -150,7 +147,7 @@ final class SystemsReader {
                         .intValue(),
                 supervision);
         return new WrittenSystem(
-                spec.with(PartitionSettings.guard(fields, spec, hasClusterGuard)),
+                spec.with(PartitionSettings.guard(fields, spec)),
                 fields.positions(),
                 health,
                 ResourceAgentReader.names(fields.object()),
