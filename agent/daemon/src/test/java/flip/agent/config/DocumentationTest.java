@@ -46,7 +46,7 @@ class DocumentationTest {
         assertThat(Fixtures.problems(safe.replace("(what `flip key generate` prints)", SharedSecrets.random())))
                 .isEmpty();
         assertThat(Guarantees.of(Fixtures.clusterSpec(safe)).sentences())
-                .anyMatch(line -> line.contains("job of ip (a split brain)? With \"no_quorum_policy\": \"stop\""))
+                .anyMatch(line -> line.startsWith("ip: no split brain"))
                 .noneMatch(line -> line.contains("for as long as the network partition lasts"));
     }
 

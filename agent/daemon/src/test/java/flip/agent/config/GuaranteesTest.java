@@ -14,6 +14,7 @@ class GuaranteesTest {
     void theDocumentedConfigurationHasTheseGuarantees() {
         assertThat(guarantees(Fixtures.documented()))
                 .containsExactly(
+                        "ip: a split brain is possible, because a server that is cut off keeps what it holds.",
                         "Nothing moves unless 2 of 3 voters agree, so the cluster tolerates the loss of"
                                 + " any 1 voter.",
                         "Failover: when a server fails, the others wait at most 1.875 s (on average"
@@ -21,7 +22,7 @@ class GuaranteesTest {
                                 + " the address or job.",
                         "A planned stop of an agent waits for no timeout, so the move takes only the"
                                 + " time to release and then to acquire.",
-                        "Can two servers hold the same address or job of ip (a split brain)? With"
+                        "Can two servers hold the same address or job of ip? With"
                                 + " \"no_quorum_policy\": \"freeze\":",
                         "  If the owner's host fails, or no server can reach any other: no.",
                         "  If the owner is cut off from the others: yes, for as long as the network"
@@ -38,16 +39,16 @@ class GuaranteesTest {
         String text = Fixtures.documented().replace("\"shard\"", "\"shard\", \"no_quorum_policy\": \"stop\"");
 
         assertThat(guarantees(text))
-                .contains(
-                        "Can two servers hold the same address or job of ip (a split brain)? With"
-                                + " \"no_quorum_policy\": \"stop\":",
-                        "  If the owner's host fails: no.",
-                        "  If no server can reach any other: no, because everything is released.",
-                        "  If the owner is cut off from the others: no, provided that all its \"down\""
-                                + " scripts finish within 281 ms, or within 375 ms if no \"alive\" script hangs.",
-                        "  If the owner's \"down\" script fails: no, because no other server takes"
-                                + " over. If the owner is also cut off, or its agent hangs: yes, until the script"
-                                + " succeeds.")
+                .startsWith("ip: no split brain, unless \"down\" fails or takes longer than 375 ms while the owner is"
+                        + " silent for that whole time, the agent and its helper both fail, or the owner's whole host is"
+                        + " suspended.")
+                .containsSequence(
+                        "For ip, with \"no_quorum_policy\": \"stop\":",
+                        "  If no server can reach any other, everything is released.",
+                        "  If any one of flip's processes hangs or is killed, a second one still starts \"down\" when"
+                                + " the lease ends. A running \"alive\" delays that by up to 93 ms.",
+                        "  Nobody takes over from a server that can be heard until its \"down\" succeeds, or you run"
+                                + " `flip release --stopped` there.")
                 .noneMatch(sentence -> sentence.contains("for as long as the network partition lasts"));
     }
 
@@ -60,9 +61,7 @@ class GuaranteesTest {
                 .replace("\"shard\"", "\"shard\", \"no_quorum_policy\": \"stop\"")
                 .replace("\"192.168.0.1\"", many);
 
-        assertThat(guarantees(text))
-                .contains("  If the owner is cut off from the others: no, provided that all its \"down\" scripts,"
-                        + " 1024 at a time, finish within 281 ms, or within 375 ms if no \"alive\" script hangs.");
+        assertThat(guarantees(text)).anyMatch(it -> it.contains("when the lease ends, 1024 at a time."));
     }
 
     @Test
@@ -70,8 +69,7 @@ class GuaranteesTest {
         String two = Fixtures.text(Fixtures.resource("config/good/two-servers.json"))
                 .replace("\"data\"", "\"no_quorum_policy\": \"stop\", \"data\"");
 
-        assertThat(guarantees(two))
-                .contains("  If no server can reach any other: no, because each voter keeps what it has.");
+        assertThat(guarantees(two)).contains("  If no server can reach any other, each voter keeps what it has.");
     }
 
     @Test
@@ -107,13 +105,10 @@ class GuaranteesTest {
 
         assertThat(guarantees(Fixtures.text(Fixtures.resource("config/good/driver.json"))))
                 .containsSubsequence(
-                        "Can two servers hold the same address or job of ip (a split brain)? With"
-                                + " \"no_quorum_policy\": \"stop\":",
-                        "  If the owner is cut off from the others: no, provided that its driver"
-                                + " releases everything within 375 ms.",
-                        killed,
-                        "Can two servers hold the same address or job of job (a split brain)? With"
-                                + " \"no_quorum_policy\": \"freeze\":",
+                        "ip: no split brain, unless the driver needs more than 375 ms to release everything, the agent"
+                                + " and its driver both fail, or the owner's whole host is suspended.",
+                        "  If the agent hangs or is killed, the driver releases everything.",
+                        "Can two servers hold the same address or job of job? With \"no_quorum_policy\": \"freeze\":",
                         killed);
     }
 
@@ -123,13 +118,8 @@ class GuaranteesTest {
 
         assertThat(guarantees(partly)).noneMatch(it -> it.contains("kernel lease"));
         assertThat(guarantees(partly.replace("false}", "true}")))
-                .containsSequence(
-                        "Can two servers hold the same address or job of ip (a split brain)? With"
-                                + " \"no_quorum_policy\": \"stop\":",
-                        "  If the owner's host fails, or is cut off from the others: no.",
-                        "  If no server can reach any other: no, because everything is released.",
-                        "  If the owner's agent or driver is killed or hangs: no, because the kernel"
-                                + " lease blocks the address.");
+                .startsWith("ip: no split brain, unless the owner's whole host is suspended.")
+                .anyMatch(it -> it.contains("the kernel lease blocks the address"));
     }
 
     @Test
@@ -168,5 +158,25 @@ class GuaranteesTest {
 
         assertThat(guarantees(text))
                 .anyMatch(it -> it.contains("After 7 s without success, another server takes over"));
+    }
+
+    @Test
+    void eachSystemHasOneVerdictWhichEqualSystemsShare() {
+        String text = """
+                {"key": "a key of sixteen or more",
+                 "servers": {"a": {"ip": "127.0.0.1", "port": 1, "systems": ["cache", "mail", "print"]},
+                             "b": {"ip": "127.0.0.1", "port": 2, "systems": ["cache", "mail", "print"]},
+                             "c": {"ip": "127.0.0.1", "port": 3}},
+                 "cluster": {"system": {
+                   "cache": {"alive": "up", "down": "down", "data": ["c"], "type": "replicate"},
+                   "mail": {"alive": "up", "down": "down", "data": ["m"]},
+                   "print": {"alive": "up", "down": "down", "data": ["p"]}}}}
+                """;
+
+        assertThat(guarantees(text).subList(0, 3))
+                .satisfiesExactly(
+                        it -> assertThat(it).startsWith("cache: replicated"),
+                        it -> assertThat(it).startsWith("mail and print: no split brain, unless"),
+                        it -> assertThat(it).startsWith("Nothing moves"));
     }
 }

@@ -68,9 +68,10 @@ class StepsConfigTest {
 
         assertThat(String.join("\n", guarantees.sentences()))
                 .containsSubsequence(
+                        "\"down\" fails or takes longer than 10 s",
                         "the kernel lease blocks the address",
-                        "\"down\" takes longer than the guard time of 10 s, it overlaps",
-                        "Job: it is killed",
+                        "a second one still starts \"down\"",
+                        "The job is killed",
                         "the driver cannot tell the others",
                         "at most 11 s");
     }

@@ -109,7 +109,7 @@ class WitnessReaderTest {
                         "Failover: when a server fails, the others wait at most 1.375 s",
                         "the witness has 500 ms to answer")
                 .doesNotContain("There is no failover", "each voter keeps", Tiebreaker.GATEWAY_RISK);
-        assertThat(guarantees(GATEWAY)).contains(Tiebreaker.GATEWAY_RISK, "Apart from the gateway's risk");
+        assertThat(guarantees(GATEWAY)).contains(Tiebreaker.GATEWAY_RISK, "apart from the gateway's risk");
     }
 
     private static String guarantees(String text) {
