@@ -45,6 +45,7 @@ public enum ProblemCode {
     UNFIT(Severity.ERROR),
     STALE_PRIMARY(Severity.ERROR),
     MULTIPLE_PRIMARIES(Severity.ERROR),
+    ROLE_CHECK_UNSAFE(Severity.ERROR),
     FAILBACK_WAITING(Severity.NOTICE),
     ALERT_FAILED(Severity.WARNING),
     NOTIFY_FAILED(Severity.WARNING),

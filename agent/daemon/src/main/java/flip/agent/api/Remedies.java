@@ -91,6 +91,9 @@ public final class Remedies {
             case MULTIPLE_PRIMARIES ->
                 "Demote all but one of them to replicas. If only one really is a primary, correct the role check,"
                         + " because the others pass it too.";
+            case ROLE_CHECK_UNSAFE ->
+                "Add an ordinary check that passes only while the service answers requests, and run `flip apply`. If the"
+                        + " role check asks whoever chooses the primary, such as Patroni, give it `\"authoritative\": true` instead.";
             case FAILBACK_WAITING -> "To end the wait now, run `flip failback`.";
             case ALERT_FAILED -> "Repair the cause, and then send a test alert with `flip doctor --test-alert`.";
             case NOTIFY_FAILED ->

@@ -111,6 +111,7 @@ public final class ConfigurationFile {
         WrittenCluster written = cluster.written();
         new HostSecurityCheck(path, written.positions(), problems).checkPrograms(written, own.scriptsDirs());
         ClusterRules.checkTiebreaker(written, cluster.spec().orElseThrow(), problems);
+        ClusterRules.checkRoleChecks(written, problems);
     }
 
     /** Returns whether one of the errors of a result is in the text itself, and does not depend on this host. */

@@ -1,5 +1,6 @@
 package flip.agent.runtime;
 
+import flip.agent.config.value.RoleChecks;
 import flip.agent.config.value.Tiebreaker;
 import flip.membership.protocol.PersistentState;
 import java.util.ArrayList;
@@ -11,8 +12,9 @@ import java.util.List;
  *
  * @param unsafe what is unsafe about this server's settings or its witness, a line each
  * @param lacksTiebreaker whether the cluster would be a pair that cannot fail over
+ * @param unsafeRoleChecks systems whose role check could give an address to a former primary
  */
-record FormationCheck(List<String> unsafe, boolean lacksTiebreaker) {
+record FormationCheck(List<String> unsafe, boolean lacksTiebreaker, List<String> unsafeRoleChecks) {
     /** Returns the reasons why the server must not write this state; empty if it may. */
     @SuppressWarnings("MixedMutabilityReturnType")
     List<String> refusals(PersistentState state) {
@@ -20,9 +22,12 @@ record FormationCheck(List<String> unsafe, boolean lacksTiebreaker) {
             return List.of();
         }
         List<String> refusals = new ArrayList<>(unsafe);
-        // Whoever runs `flip recover` knows that a voter is missing, and needs the service now.
-        if (lacksTiebreaker && state.recovery().isNone()) {
-            refusals.add(Tiebreaker.MISSING + ". " + Tiebreaker.REMEDY);
+        // Whoever runs `flip recover` needs the service now, and the status goes on reporting these faults.
+        if (state.recovery().isNone()) {
+            if (lacksTiebreaker) {
+                refusals.add(Tiebreaker.MISSING + ". " + Tiebreaker.REMEDY);
+            }
+            unsafeRoleChecks.forEach(system -> refusals.add(RoleChecks.fault(system) + ". " + RoleChecks.REMEDY));
         }
         return refusals;
     }

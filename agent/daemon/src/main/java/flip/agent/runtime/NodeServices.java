@@ -75,6 +75,7 @@ public record NodeServices(
         return new FormationCheck(
                 Streams.concat(unsafe.stream(), witnessFaults.stream(), misplaced)
                         .toList(),
-                settings.lacksTiebreaker());
+                settings.lacksTiebreaker(),
+                settings.systemsWithUnsafeRoleCheck());
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flip.agent.config.json.Problem;
 import flip.agent.config.json.Problems;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -18,7 +19,16 @@ class RoleChecksTest {
     @ParameterizedTest
     @ValueSource(strings = {"", ", {'tcp': '127.0.0.1:5432'}", ", {'ping': '10.0.0.254', 'penalty': 5}"})
     void aRoleCheckNeedsACheckThatFailsDuringACrashRecovery(String otherChecks) {
-        assertThat(problems(otherChecks)).singleElement().asString().contains("warning", "old data", "pg_isready");
+        assertThat(problems(otherChecks))
+                .singleElement()
+                .asString()
+                .contains("unsafe", "old data", "pg_isready", "\"authoritative\": true");
+    }
+
+    @Test
+    void anAuthoritativeRoleCheckMayStandAlone() {
+        assertThat(problems(", {'command': 'is_leader', 'role': true, 'authoritative': true}"))
+                .isEmpty();
     }
 
     @ParameterizedTest

@@ -17,6 +17,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Real addresses follow the primary of a service, and the commands say what is true. */
 @NeedsNamespaces
 class RoleCheckTest {
+    private static final String IS_READY = "{'file': '/etc'}";
+
     @RegisterExtension
     private final ClusterExtension fixture = new ClusterExtension();
 
@@ -26,7 +28,7 @@ class RoleCheckTest {
         ClusterFile file =
                 fixture.documented(Timings.TOLERANT).driver("ip_driver").policy("stop");
         String check = fixture.script("primary", "#!/bin/sh\ntest -e \"$0.$FLIP_SERVER\"\n", "rwx------");
-        file.with("ip", "{'health': [{'command': '%s -q', 'role': true}]}".formatted(check));
+        file.with("ip", "{'health': [{'command': '%s -q', 'role': true}, %s]}".formatted(check, IS_READY));
         String hook = fixture.script("hook", "#!/bin/sh\necho \"$FLIP_OWNER\" >>\"$0.log\"\n", "rwx------");
         file.with("ip", "{'change': '%s -q'}".formatted(hook));
         fixture.agents().startAll();
@@ -55,8 +57,8 @@ class RoleCheckTest {
         fixture.awaitAnswer(FIRST, "flip1");
         fixture.awaitStatus("flip2", it -> it.problems().isEmpty());
 
-        ClusterFile mistyped =
-                file.copy().with("ip", "{'health': [{'file': '%s.filp1', 'role': true}]}".formatted(check));
+        ClusterFile mistyped = file.copy()
+                .with("ip", "{'health': [{'file': '%s.filp1', 'role': true}, %s]}".formatted(check, IS_READY));
         String next = fixture.script("next.json", mistyped.json().toString(), "rw-------");
         assertThat(fixture.refused("flip2", "apply", next, "--yes")).contains("takes system ip away from flip1");
 

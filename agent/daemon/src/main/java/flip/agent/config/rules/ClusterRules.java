@@ -2,6 +2,7 @@ package flip.agent.config.rules;
 
 import flip.agent.config.json.Problems;
 import flip.agent.config.value.HttpSettings;
+import flip.agent.config.value.RoleChecks;
 import flip.agent.config.value.Tiebreaker;
 import flip.agent.config.value.WrittenAddresses;
 import flip.agent.config.value.WrittenCluster;
@@ -37,7 +38,6 @@ public final class ClusterRules {
         if (spec.isPresent()) {
             addressCheck.checkGuard(spec.get());
             cluster.systems().forEach(system -> HealthTargets.check(system, problems));
-            cluster.systems().forEach(system -> RoleChecks.check(system, problems));
         }
     }
 
@@ -45,6 +45,19 @@ public final class ClusterRules {
     public static void checkTiebreaker(WrittenCluster cluster, ClusterSpec spec, Problems problems) {
         if (Tiebreaker.isMissing(spec.configuration())) {
             problems.unsafe(cluster.positions().of("servers"), Tiebreaker.MISSING, Tiebreaker.REMEDY);
+        }
+    }
+
+    /** Reports each role check that could give an address to a former primary. */
+    public static void checkRoleChecks(WrittenCluster cluster, Problems problems) {
+        for (WrittenCluster.WrittenSystem system : cluster.systems()) {
+            if (RoleChecks.isUnsafe(system.spec())) {
+                system.health().stream()
+                        .filter(it -> it.check().role())
+                        .findFirst()
+                        .ifPresent(it -> problems.unsafe(
+                                it.target(), RoleChecks.fault(system.spec().name()), RoleChecks.REMEDY));
+            }
         }
     }
 

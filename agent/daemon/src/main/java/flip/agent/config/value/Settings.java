@@ -108,7 +108,7 @@ public record Settings(
     /** Problems that open this host to attackers, a line each. No new cluster forms with them. */
     public List<String> unsafe() {
         return warnings.stream()
-                .filter(it -> it.isUnsafe() && !Tiebreaker.isReportedBy(it))
+                .filter(it -> it.isUnsafe() && !Tiebreaker.isReportedBy(it) && !RoleChecks.isReportedBy(it))
                 .map(Problem::line)
                 .toList();
     }
@@ -116,6 +116,11 @@ public record Settings(
     /** Returns whether {@code clusterSpec} is a pair without a tiebreaker, which is allowed only on loopback. */
     public boolean lacksTiebreaker() {
         return Tiebreaker.isMissing(clusterSpec.configuration()) && !isTrial();
+    }
+
+    /** Systems of {@code clusterSpec} with an unsafe role check, which is allowed only on loopback. */
+    public List<String> systemsWithUnsafeRoleCheck() {
+        return isTrial() ? List.of() : RoleChecks.unsafeSystems(clusterSpec);
     }
 
     /** Tells whether the whole cluster is on loopback. Nothing counts as unsafe there. */

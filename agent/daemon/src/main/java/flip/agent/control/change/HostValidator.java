@@ -6,6 +6,7 @@ import com.google.common.collect.Sets;
 import flip.agent.config.host.HostAddress;
 import flip.agent.config.host.HostSubnets;
 import flip.agent.config.host.HostSubnets.Mismatch;
+import flip.agent.config.value.RoleChecks;
 import flip.agent.config.value.Settings;
 import flip.agent.config.value.WatchedAddresses;
 import flip.agent.net.ListenAddress;
@@ -54,6 +55,10 @@ public record HostValidator(
 
     /** Reason why this host refuses a configuration, to follow its name; empty if none. */
     public Optional<String> whyNotOffered(ClusterSpec before, ClusterSpec next) {
+        Optional<String> unsafe = whyRoleCheckIsUnsafe(before, next);
+        if (unsafe.isPresent()) {
+            return unsafe;
+        }
         List<String> known = ownAddresses(before);
         List<String> foreign = ownAddresses(next).stream()
                 .filter(it -> !known.contains(it) && isForeign(it))
@@ -116,6 +121,15 @@ public record HostValidator(
         Witness witness = next.configuration().witness();
         return !witness.equals(Witness.NONE)
                 && !witness.equals(before.configuration().witness());
+    }
+
+    /** A system that has such a check already may keep it, so that it blocks no other change. */
+    private Optional<String> whyRoleCheckIsUnsafe(ClusterSpec before, ClusterSpec next) {
+        List<String> known = RoleChecks.unsafeSystems(before);
+        return settings.inForce(next).systemsWithUnsafeRoleCheck().stream()
+                .filter(system -> !known.contains(system))
+                .findFirst()
+                .map(system -> "is refused, because " + RoleChecks.fault(system) + ". " + RoleChecks.REMEDY);
     }
 
     private Optional<String> whyPortIsTaken(ClusterSpec before, ClusterSpec next) {

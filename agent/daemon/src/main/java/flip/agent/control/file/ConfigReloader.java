@@ -7,6 +7,7 @@ import flip.agent.api.EventCode;
 import flip.agent.api.Problem;
 import flip.agent.config.ReadResult;
 import flip.agent.config.edit.RestartKeys;
+import flip.agent.config.value.RoleChecks;
 import flip.agent.config.value.Settings;
 import flip.agent.config.value.Tiebreaker;
 import flip.agent.control.change.HostValidator;
@@ -93,10 +94,12 @@ public final class ConfigReloader implements Runnable {
         List<Problem> problems = new ArrayList<>(file.problems(agreed));
         problems.addAll(settingsProblems);
         // The active configuration counts, because a command can add or remove a tiebreaker without any file.
-        if (agreed.map(it -> settings.inForce(it.clusterSpec()))
-                .orElse(settings)
-                .lacksTiebreaker()) {
+        Settings active = agreed.map(it -> settings.inForce(it.clusterSpec())).orElse(settings);
+        if (active.lacksTiebreaker()) {
             problems.add(Problem.of(ProblemCode.NO_TIEBREAKER, Tiebreaker.MISSING));
+        }
+        for (String system : active.systemsWithUnsafeRoleCheck()) {
+            problems.add(Problem.of(ProblemCode.ROLE_CHECK_UNSAFE, RoleChecks.fault(system)));
         }
         // A test alert from `flip doctor` uses the file, so it would not show that the agent sends none.
         if (file.hasOtherAlert(alert)) {

@@ -55,7 +55,9 @@ final class ProblemTexts {
             "Correct `routes` in flip.json, or connect that server to the network of the route's gateway.";
 
     private static final String ROLE_CHECK_ADVICE =
-            " If the check is meant to pass on only one server, give it \"role\": true, and no penalty.";
+            " If the check is meant to pass on only one server, give it \"role\": true, and no penalty."
+                    + " Also give it \"authoritative\": true if it asks Patroni or a container scheduler, or else add an"
+                    + " ordinary check that asks the service, such as pg_isready.";
 
     private final NodeStatus status;
     private final ServerId self;

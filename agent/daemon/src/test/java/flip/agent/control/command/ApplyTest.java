@@ -14,6 +14,7 @@ import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServiceRole;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.placement.DocumentDraft;
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -53,7 +54,7 @@ class ApplyTest {
         this.folder = folder;
         cluster = new InstantCluster(folder);
         cluster.hasPrograms = true;
-        cluster.document = DocumentDraft.first(new AgreedSpecReader(new ServerId("a")).read(FILE.replace('\'', '"')));
+        cluster.document = firstDocument(FILE);
     }
 
     private CommandResponse apply(String text, boolean force) {
@@ -314,6 +315,26 @@ class ApplyTest {
         // No older agent can have joined since, so a server that is away does not block further changes.
         cluster.versions.remove(withoutSystem);
         apply(file.replace("'role'", "'fall': 9, 'role'"), false);
+    }
+
+    @Test
+    void anUnsafeRoleCheckCannotBeAddedButBlocksNoOtherChange() {
+        String unsafe = offLoopback(withCheck(", 'role': true"));
+        cluster.document = firstDocument(offLoopback(FILE));
+        assertThatThrownBy(() -> apply(unsafe, true))
+                .hasMessageContainingAll("role check of system ip", "pg_isready", "authoritative");
+
+        cluster.document = firstDocument(unsafe);
+        apply(unsafe.replace("'role'", "'fall': 9, 'role'"), false);
+        assertThat(cluster.document.configuration().text()).contains("fall");
+    }
+
+    private static String offLoopback(String text) {
+        return text.replace("'127.0.0.1', 'port': 4", "'10.0.0.4', 'port': 4");
+    }
+
+    private static ClusterSpec firstDocument(String text) {
+        return DocumentDraft.first(new AgreedSpecReader(new ServerId("a")).read(text.replace('\'', '"')));
     }
 
     @Test
