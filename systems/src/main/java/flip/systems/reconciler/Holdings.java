@@ -359,7 +359,8 @@ public final class Holdings {
             boolean aliveOrStarting,
             int failures,
             Optional<String> lastFailure,
-            ImmutableSortedMap<Step, HoldingState> steps) {}
+            ImmutableSortedMap<Step, HoldingState> steps,
+            FailedRelease failedRelease) {}
 
     /** Copies each datum for the status. */
     public ImmutableList<Entry> copy(Rollbacks rollbacks) {
@@ -386,7 +387,8 @@ public final class Holdings {
                 failure,
                 datum.spec().steps().size() == 1
                         ? ImmutableSortedMap.of()
-                        : ImmutableSortedMap.copyOf(stepStates(steps)));
+                        : ImmutableSortedMap.copyOf(stepStates(steps)),
+                FailedRelease.of(steps));
     }
 
     /** All holdings, in order. The list is a copy, so any may be forgotten meanwhile. */

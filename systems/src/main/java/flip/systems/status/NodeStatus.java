@@ -16,6 +16,7 @@ import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Guard;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
+import flip.systems.reconciler.FailedRelease;
 import flip.systems.reconciler.FormerOwner;
 import flip.systems.reconciler.HoldingState;
 import flip.systems.reconciler.OldConnections;
@@ -260,11 +261,23 @@ public record NodeStatus(
      * @param lastFailure reason of the last failure; empty after a success
      * @param outdated whether the datum is held with another resource agent or config than the one in force
      * @param steps state of each step; empty if there is only one, or if the datum is not here
+     * @param failedRelease whether its {@code down} script is failing
      */
     public record DatumStatus(
             HoldingState state,
             int failures,
             Optional<String> lastFailure,
             boolean outdated,
-            ImmutableSortedMap<Step, HoldingState> steps) {}
+            ImmutableSortedMap<Step, HoldingState> steps,
+            FailedRelease failedRelease) {
+        /** Makes the state of a datum whose release has not failed. */
+        public DatumStatus(
+                HoldingState state,
+                int failures,
+                Optional<String> lastFailure,
+                boolean outdated,
+                ImmutableSortedMap<Step, HoldingState> steps) {
+            this(state, failures, lastFailure, outdated, steps, FailedRelease.NONE);
+        }
+    }
 }

@@ -44,7 +44,8 @@ record ReconcilerSnapshot(
                 entry.failures(),
                 entry.lastFailure(),
                 entry.aliveOrStarting() && plan.isOutdated(entry.datum()),
-                entry.steps());
+                entry.steps(),
+                entry.failedRelease());
     }
 
     /** Copies the state. It looks up no datum in the plan, because thousands of look-ups would delay the node. */

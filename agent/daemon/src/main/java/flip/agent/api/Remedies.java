@@ -4,6 +4,11 @@ import flip.systems.diagnosis.ProblemCode;
 
 /** What an operator should usually do about each problem. A {@link Problem} may carry a more exact remedy. */
 public final class Remedies {
+    /** The remedy of {@link ProblemCode#SCRIPT_FAILED} for a {@code down} that has run without an {@code alive}. */
+    public static final String FAILED_CLEANUP =
+            "flip also runs `down` when it starts, in case something was left behind,"
+                    + " so the script must exit with 0 when there is nothing to stop. Repair it, and flip tries again by itself.";
+
     private Remedies() {}
 
     /** Returns the usual remedy for a code, in whole sentences. */

@@ -31,6 +31,7 @@ import flip.systems.diagnosis.ProblemCode;
 import flip.systems.health.HoldDown;
 import flip.systems.placement.Leadership;
 import flip.systems.placement.Primaries;
+import flip.systems.reconciler.FailedRelease;
 import flip.systems.reconciler.HoldingState;
 import flip.systems.status.NodeStatus;
 import flip.systems.status.NodeStatus.DatumStatus;
@@ -444,7 +445,7 @@ final class ProblemTexts {
 
     private Problem failed(Finding finding) {
         DatumStatus here = here(finding);
-        String step = pendingStep(here);
+        String step = here.failedRelease() == FailedRelease.NONE ? pendingStep(here) : "`down` script";
         String message = "the %s of %s failed here %d %s%s"
                 .formatted(
                         step,
@@ -452,7 +453,11 @@ final class ProblemTexts {
                         here.failures(),
                         here.failures() == 1 ? "time" : "times",
                         here.lastFailure().map(why -> ": " + why).orElse(""));
-        return Problem.of(finding.code(), message).withRemedy(Remedies.ofFailed(step));
+        return Problem.of(finding.code(), message)
+                .withRemedy(
+                        here.failedRelease() == FailedRelease.CLEANUP
+                                ? Remedies.FAILED_CLEANUP
+                                : Remedies.ofFailed(step));
     }
 
     private Problem outdated(Finding finding) {
