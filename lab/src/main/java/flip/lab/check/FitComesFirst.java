@@ -34,6 +34,7 @@ import java.util.stream.Stream;
  *   <li>A group leaves an owner that can hold it only for a server that is surely better, to go home, or to return from
  *       a drill or from a drain that was given up.
  *   <li>A server that has its turn to reboot can hold a group only if no other server would serve as well.
+ *   <li>During a pause, a group keeps its owners instead, unless an order, the configuration or a role moves it.
  *   <li>A view whose placement is due has the owners of the one before.
  * </ul>
  */
@@ -84,6 +85,17 @@ final class FitComesFirst implements Invariant {
                         .anyMatch(it -> it.kind() == Order.Kind.DRAIN_STEP
                                 && it.concerns(spec.name(), group.name())
                                 && to.contains(new ServerId(it.server())));
+                if (document.revision().isPaused() && !view.owners().isDue() && mayStayInPause(spec, group, from)) {
+                    if (Set.copyOf(from).equals(Set.copyOf(to))) {
+                        continue;
+                    }
+                    if (!isOrdered) {
+                        throw new Violation(
+                                "I13",
+                                "%s/%s goes from %s to %s during a pause: %s"
+                                        .formatted(spec.name(), group.name(), from, to, view));
+                    }
+                }
                 new Transition(
                                 spec,
                                 group,
@@ -102,6 +114,15 @@ final class FitComesFirst implements Invariant {
                         });
             }
         }
+    }
+
+    private static boolean mayStayInPause(SystemSpec spec, DataGroup group, List<ServerId> owners) {
+        return !spec.isFollower()
+                && !spec.hasRoleCheck()
+                && !owners.isEmpty()
+                && (owners.size() == 1 || spec.kind() == SystemSpec.Kind.REPLICATE)
+                && spec.servers().containsAll(owners)
+                && owners.stream().noneMatch(it -> ConfirmedChangesSurvive.isForbidden(spec, group, it));
     }
 
     private record Transition(
