@@ -435,6 +435,10 @@ public final class Node {
                 world.pass(pass.passing());
             } else if (action instanceof Action.Defend defend) {
                 world.defend(defend.name().system(), defend.name().datum());
+            } else if (action instanceof Action.LookForAddress look) {
+                world.lookForAddress(look.name().system(), look.name().datum());
+            } else if (action instanceof Action.ProbeAddress probe) {
+                world.probeAddress(probe.name().system(), probe.name().datum(), probe.configJson());
             } else if (action instanceof Action.Notify notify) {
                 world.stateChanged(notify.change());
             } else if (action instanceof Action.Publish publish) {

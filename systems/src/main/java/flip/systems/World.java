@@ -75,6 +75,18 @@ public interface World {
      */
     default void askRouter(RouterQuery query) {}
 
+    /**
+     * Looks whether an address is on this host, after it has had a moment to appear. {@code Event.AddressSought}
+     * follows only if this host could tell, so a world without addresses may do nothing.
+     */
+    default void lookForAddress(String system, String datum) {}
+
+    /**
+     * Asks by ARP or NDP whether another machine has a datum. {@code Event.AddressProbed} follows, also if the datum is
+     * no address. A world that never answers keeps the node from taking data back during a pause.
+     */
+    default void probeAddress(String system, String datum, String configJson) {}
+
     /** Reports a notice to operators and to the checks of the simulator. */
     void publish(Notice notice);
 

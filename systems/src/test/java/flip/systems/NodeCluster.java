@@ -69,6 +69,9 @@ final class NodeCluster {
         /** Outcomes of scripts that do not simply succeed. */
         final Map<String, RunOutcome> runOutcomes = new HashMap<>();
 
+        /** Data that are not on the host, whatever the scripts say. */
+        final Set<String> absent = new TreeSet<>();
+
         Optional<PersistentState> disk = Optional.empty();
         boolean diskStalled;
 
@@ -197,6 +200,20 @@ final class NodeCluster {
         @Override
         public void defend(String system, String datum) {
             defended.add(datum);
+        }
+
+        @Override
+        public void lookForAddress(String system, String datum) {
+            mine(SCRIPT, () -> step(new Event.AddressSought(system, datum, !absent.contains(datum))));
+        }
+
+        @Override
+        public void probeAddress(String system, String datum, String configJson) {
+            Optional<String> other = testNodes.values().stream()
+                    .filter(it -> it.held.contains(datum))
+                    .map(it -> it.name)
+                    .findFirst();
+            mine(NETWORK, () -> step(new Event.AddressProbed(system, datum, other)));
         }
 
         @Override

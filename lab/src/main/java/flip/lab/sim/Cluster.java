@@ -275,6 +275,15 @@ final class Cluster implements GroundTruth, SimEnvironment {
         clientSwitch.askRouter(server, query);
     }
 
+    /** Nobody answers, as for a datum that is no address, so the invariants must hold without the help of the probe. */
+    @Override
+    public void probeAddress(ServerId server, DatumName datum) {
+        Consumer<Event> process = host(server).toThisProcess();
+        simulation.after(
+                RouterQuery.TIMEOUT.toNanos(),
+                () -> process.accept(new Event.AddressProbed(datum.system(), datum.datum(), Optional.empty())));
+    }
+
     @Override
     public void announce(ServerId where, DatumName datum) {
         segment.announce(where, datum);

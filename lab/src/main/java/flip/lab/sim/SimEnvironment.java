@@ -33,6 +33,9 @@ interface SimEnvironment {
     /** Asks the router of the clients' network for the process that runs on that host. */
     void askRouter(ServerId server, RouterQuery query);
 
+    /** Asks for the process that runs on that host whether another host holds that thing. */
+    void probeAddress(ServerId server, DatumName datum);
+
     /** Tells everybody on the segment that a server claims that thing. */
     void announce(ServerId where, DatumName datum);
 

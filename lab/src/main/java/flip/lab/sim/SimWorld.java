@@ -208,6 +208,11 @@ final class SimWorld implements World {
     }
 
     @Override
+    public void probeAddress(String system, String datum, String configJson) {
+        simEnvironment.probeAddress(id, new DatumName(system, datum));
+    }
+
+    @Override
     public void takeBack(String name) {
         drivers.takeBack(name);
     }

@@ -59,6 +59,16 @@ public sealed interface Event {
     /** A datum is on this host, and may belong to another server. Somebody else put it here. */
     record Found(String system, String datum) implements Report {}
 
+    /** A search of {@code World.lookForAddress} has ended. */
+    record AddressSought(String system, String datum, boolean isHere) implements Report {}
+
+    /**
+     * A question of {@code World.probeAddress} has ended.
+     *
+     * @param answeredBy hardware address of another machine that has the address, if one has answered
+     */
+    record AddressProbed(String system, String datum, Optional<String> answeredBy) implements Report {}
+
     /**
      * One try of a health check of {@code Node.plan} has ended.
      *

@@ -390,6 +390,9 @@ public final class FailoverTracker {
             failover.awaitsLastServed =
                     cause == MoveCause.UNHEALTHY && move.get().isOwnerUnfit();
             failover.begin(now, before);
+            if (isFailure && before.revision().isPaused() && !plan.revision().isPaused()) {
+                failover.delay = Optional.of(Delay.PAUSE); // The plan has kept the failed owner until now.
+            }
             failover.retarget(now, assigned.to());
             if (isFailure && assigned.from().contains(self)) {
                 failover.blameRecentStall(now);
@@ -742,7 +745,8 @@ public final class FailoverTracker {
                 timeline.mark(Stage.RELEASED, now, from, !from.equals(self));
                 waitsSince = now;
             }
-            if (!paused && !to.isEmpty() && hasEnded(now, members.get(to.get(0)))) {
+            // During a pause, only the former owner can acquire the data, by taking them back.
+            if ((!paused || to.contains(from)) && !to.isEmpty() && hasEnded(now, members.get(to.get(0)))) {
                 listener.changed(toRecord(State.ENDED));
                 return true;
             }

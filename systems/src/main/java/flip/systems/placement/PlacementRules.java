@@ -51,6 +51,9 @@ import java.util.function.Supplier;
  * <p>In a system with a role check, only a primary can hold a group, and {@link StalePrimaries} rules out some of
  * those.
  *
+ * <p>During a pause nobody carries out a move, so each group keeps its owners, even those that are down. The plan thus
+ * goes on naming the server that had a group, which can then take it back after a gap in the network.
+ *
  * <p>The rules are stable: applying them again to their own result, with the same facts, moves nothing.
  */
 public final class PlacementRules {
@@ -142,6 +145,9 @@ public final class PlacementRules {
     }
 
     private ImmutableList<ServerId> placeGroup(DataGroup group, DataGroup former, List<ServerId> owners) {
+        if (revision.isPaused() && staysInPause(group, former, owners)) {
+            return spec.servers().stream().filter(owners::contains).collect(ImmutableList.toImmutableList());
+        }
         ImmutableSet<ServerId> eligible = candidates.eligible(group);
         boolean isReplicated = spec.kind() == SystemSpec.Kind.REPLICATE;
         if (eligible.isEmpty()) {
@@ -151,6 +157,23 @@ public final class PlacementRules {
                     .collect(ImmutableList.toImmutableList());
         }
         return isReplicated ? replicas(eligible, owners) : ImmutableList.of(owner(group, former, eligible, owners));
+    }
+
+    /**
+     * Returns whether a pause keeps the group with these owners. It does not if the operator sends the group elsewhere
+     * in this view, because a later view would not know of that order, nor if a leader or a primary decides where it
+     * is.
+     */
+    private boolean staysInPause(DataGroup group, DataGroup former, List<ServerId> owners) {
+        return !spec.isFollower()
+                && !spec.hasRoleCheck()
+                && (spec.kind() == SystemSpec.Kind.REPLICATE ? !owners.isEmpty() : owners.size() == 1)
+                && owners.stream().allMatch(it -> spec.servers().contains(it) && !group.isBarredFrom(it))
+                && !failbacks.covers(group.name())
+                && group.move().equals(former.move())
+                && group.preferenceList().stream()
+                        .findFirst()
+                        .equals(former.preferenceList().stream().findFirst());
     }
 
     private ServerId owner(DataGroup group, DataGroup former, ImmutableSet<ServerId> eligible, List<ServerId> owners) {

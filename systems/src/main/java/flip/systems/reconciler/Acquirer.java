@@ -64,6 +64,7 @@ final class Acquirer {
     private final LastWillTracker lastWill;
     private final Fences fences;
     private final Guards guards;
+    private final PausedHoldings pausedHoldings;
     private final HealthReporter healthReporter;
     private final List<Action> actions;
 
@@ -109,6 +110,7 @@ final class Acquirer {
             LastWillTracker lastWill,
             Fences fences,
             Guards guards,
+            PausedHoldings pausedHoldings,
             HealthReporter healthReporter,
             List<Action> actions) {
         this.self = self;
@@ -121,6 +123,7 @@ final class Acquirer {
         this.lastWill = lastWill;
         this.fences = fences;
         this.guards = guards;
+        this.pausedHoldings = pausedHoldings;
         this.healthReporter = healthReporter;
         this.actions = actions;
     }
@@ -176,8 +179,11 @@ final class Acquirer {
         if (missing.isEmpty()) {
             return;
         }
-        if (desiredState.isPlanMissing() || desiredState.isPaused() || !snapshot.isUp(self)) {
+        boolean canAct = !desiredState.isPlanMissing() && snapshot.isUp(self);
+        if (!canAct || desiredState.isPaused()) {
             pendingGroups.stopWaiting(); // This time must not count towards handover_timeout.
+        }
+        if (!canAct) {
             return;
         }
         Context context = new Context(
@@ -347,6 +353,9 @@ final class Acquirer {
             ImmutableSortedMap<ServerId, MemberStatus> members) {}
 
     private boolean mayStart(PlacedGroup placed, Context context) {
+        if (!pausedHoldings.allows(placed)) {
+            return false;
+        }
         // This must be called even if another condition fails, because it also keeps the clock of handover_timeout.
         boolean released = isReleased(placed, context);
         return context.mayHold()

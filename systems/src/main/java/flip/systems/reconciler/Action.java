@@ -57,6 +57,12 @@ public sealed interface Action {
     /** Announce to the network that this server holds the datum. */
     record Defend(DatumName name) implements Action {}
 
+    /** Look whether the address is on this host. */
+    record LookForAddress(DatumName name) implements Action {}
+
+    /** Ask whether another machine has the datum. */
+    record ProbeAddress(DatumName name, String configJson) implements Action {}
+
     /** Run the hook {@code notify}. */
     record Notify(StateChange change) implements Action {}
 

@@ -66,6 +66,8 @@ public final class Reconciler {
     private final KeptConnections kept;
     private final FormerOwners formerOwners;
     private final LingeringStop lingeringStop;
+    private final PausedHoldings pausedHoldings;
+    private final ShrunkenGroups shrunkenGroups;
     private final Releaser releaser;
     private final Acquirer acquirer;
     private final ConflictResolver conflictResolver;
@@ -113,7 +115,10 @@ public final class Reconciler {
         lingeringStop = new LingeringStop(desiredState, holdings);
         lastWill = new LastWillTracker();
         kept = new KeptConnections(desiredState, holdings, runs, lingering, lastWill, actions);
-        releaser = new Releaser(self, desiredState, holdings, rollbacks, runs, lingering, kept, actions);
+        pausedHoldings = new PausedHoldings(desiredState, holdings, actions);
+        shrunkenGroups = new ShrunkenGroups(desiredState, holdings);
+        releaser =
+                new Releaser(self, desiredState, holdings, rollbacks, runs, lingering, kept, pausedHoldings, actions);
         settlement = new Settlement(desiredState, holdings);
         arrivals = new Arrivals(desiredState, holdings);
         wantedExclusions = new WantedExclusions(desiredState, holdings, pendingGroups);
@@ -131,12 +136,23 @@ public final class Reconciler {
                 lastWill,
                 fences,
                 guards,
+                pausedHoldings,
                 healthReporter,
                 actions);
         conflictResolver = new ConflictResolver(actions);
         trigger = new ReconcileTrigger(now);
         results = new RunResults(
-                desiredState, holdings, rollbacks, pendingGroups, acquirer, releaser, lingering, trigger, actions);
+                desiredState,
+                holdings,
+                rollbacks,
+                pendingGroups,
+                acquirer,
+                releaser,
+                lingering,
+                pausedHoldings,
+                shrunkenGroups,
+                trigger,
+                actions);
         holdings.sweep(leftBehind, foreign);
         healthReporter.configureChecks(true);
         states.planned();
@@ -180,6 +196,8 @@ public final class Reconciler {
         rollbacks.planned(before, plan);
         releaser.planned(before, plan);
         acquirer.planned();
+        results.planned(before);
+        pausedHoldings.planned(before);
         kept.planned(before, plan);
         formerOwners.planned(now, before);
         lingeringStop.planned(plan);
@@ -285,6 +303,12 @@ public final class Reconciler {
             results.lost(now, new DatumName(lost.system(), lost.datum()), lost.step(), lost.reason());
         } else if (event instanceof Event.Removed removed) {
             results.removed(now, new DatumName(removed.system(), removed.datum()));
+        } else if (event instanceof Event.AddressSought sought) {
+            results.sought(now, new DatumName(sought.system(), sought.datum()), sought.isHere());
+        } else if (event instanceof Event.AddressProbed probed) {
+            DatumName name = new DatumName(probed.system(), probed.datum());
+            pausedHoldings.probed(name, probed.answeredBy());
+            trigger.ended(name);
         } else if (event instanceof Event.LingerBegan began) {
             lingering.began(new DatumName(began.system(), began.datum()), began.nextHop());
         } else if (event instanceof Event.ConnectionsLeft left) {
@@ -447,6 +471,9 @@ public final class Reconciler {
             pendingGroups.restartWaiting(now);
             pingFormerOwners();
         }
+        if (isActive(snapshot) && snapshot.mayHold(now, desiredState.self()) && !desiredState.isPaused()) {
+            shrunkenGroups.takeDue().forEach(acquirer::requestRepair);
+        }
         acquirer.repair(now, snapshot, isActive(snapshot));
         releaser.start(now, snapshot, releasingAll, leaving, !leaving || lingeringStop.isWaiting());
         if (isActive(snapshot) && snapshot.mayHold(now, desiredState.self())) {
@@ -456,10 +483,12 @@ public final class Reconciler {
             guards.update(now, snapshot);
             fences.update(now, desiredState.plan(), snapshot);
             rollbacks.retrySkipped(now);
+            pausedHoldings.update(now, snapshot);
             acquirer.start(now, snapshot, isActive(snapshot));
             actions.add(new Action.Await(pendingGroups.awaited()));
             holdings.all().forEach(holding -> forgetOldFailure(now, holding.name()));
         } else {
+            pausedHoldings.update(now, snapshot, ended);
             acquirer.startNext(now, snapshot, isActive(snapshot), ended);
             ended.forEach(name -> forgetOldFailure(now, name));
         }

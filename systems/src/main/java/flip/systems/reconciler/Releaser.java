@@ -49,6 +49,7 @@ final class Releaser {
     private final ActiveRuns runs;
     private final LingeringAddresses lingering;
     private final KeptConnections kept;
+    private final PausedHoldings pausedHoldings;
     private final List<Action> actions;
     private final SuccessorGate successors;
 
@@ -66,6 +67,7 @@ final class Releaser {
             ActiveRuns runs,
             LingeringAddresses lingering,
             KeptConnections kept,
+            PausedHoldings pausedHoldings,
             List<Action> actions) {
         this.self = self;
         this.desiredState = desiredState;
@@ -74,6 +76,7 @@ final class Releaser {
         this.runs = runs;
         this.lingering = lingering;
         this.kept = kept;
+        this.pausedHoldings = pausedHoldings;
         this.actions = actions;
         successors = new SuccessorGate(desiredState);
     }
@@ -199,9 +202,11 @@ final class Releaser {
         lingering.endIfNeeded(now, entitled, all || !mayLinger);
         List<Holding> due;
         if (desiredState.isPaused() && entitled && !all) {
-            // During a pause, only lingering addresses are released. That is safe, because nobody takes over from a
-            // server that has a lease and has not reported the release (I3).
-            due = holdings.toBeReleased().stream().filter(it -> !it.isOwned()).toList();
+            // During a pause, only lingering addresses are released, and lost data that are to be taken back. That is
+            // safe, because nobody takes over from a server that has a lease and has not reported the release (I3).
+            due = holdings.toBeReleased().stream()
+                    .filter(it -> !it.isOwned() || pausedHoldings.isKept(it.name()))
+                    .toList();
         } else {
             endWaitsOfBrokenGroups(now);
             due = holdings.toBeReleased();

@@ -13,6 +13,7 @@ import flip.systems.catalog.Verb;
 import flip.systems.event.Run;
 import flip.systems.event.RunOutcome;
 import flip.systems.placement.PlacedGroup;
+import flip.systems.placement.Plan;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -32,6 +33,9 @@ final class RunResults {
     private final Acquirer acquirer;
     private final Releaser releaser;
     private final LingeringAddresses lingering;
+    private final PausedHoldings pausedHoldings;
+    private final ShrunkenGroups shrunkenGroups;
+    private final RemovedAddresses removedAddresses;
     private final ReconcileTrigger trigger;
     private final List<Action> actions;
     private final Table<DatumName, Integer, Failures> failures = TreeBasedTable.create();
@@ -47,6 +51,8 @@ final class RunResults {
             Acquirer acquirer,
             Releaser releaser,
             LingeringAddresses lingering,
+            PausedHoldings pausedHoldings,
+            ShrunkenGroups shrunkenGroups,
             ReconcileTrigger trigger,
             List<Action> actions) {
         this.desiredState = desiredState;
@@ -56,8 +62,21 @@ final class RunResults {
         this.acquirer = acquirer;
         this.releaser = releaser;
         this.lingering = lingering;
+        this.pausedHoldings = pausedHoldings;
+        this.shrunkenGroups = shrunkenGroups;
         this.trigger = trigger;
         this.actions = actions;
+        removedAddresses = new RemovedAddresses(desiredState, actions);
+    }
+
+    /** Takes the plan from before the one that has just come into force. */
+    void planned(Plan before) {
+        boolean isRevised =
+                !before.view().configVersion().equals(desiredState.plan().view().configVersion());
+        removedAddresses.planned(isRevised);
+        if (isRevised) {
+            shrunkenGroups.revised(before);
+        }
     }
 
     /** Takes the outcome of a run. */
@@ -96,6 +115,7 @@ final class RunResults {
     private void runEnded(Moment now, PlacedGroup placed, Holding holding, Holding.RunResult result, String reason) {
         switch (result) {
             case ACQUIRED -> {
+                removedAddresses.acquired(holding);
                 if (acquirer.isAlive(placed)) {
                     pendingGroups.succeeded(placed);
                     rollbacks.acquired(placed);
@@ -130,6 +150,7 @@ final class RunResults {
     private void skip(Moment now, PlacedGroup placed, DatumName name) {
         Duration pause = Comparators.max(placed.spec().failureTimeout(), MIN_SKIP);
         releaser.release(now, name, 0);
+        shrunkenGroups.skipped(placed, name);
         if (rollbacks.skip(name, now.plus(pause))) {
             publish(new Notice.Generic(
                             Notice.Code.DATUM_FAILED,
@@ -149,7 +170,16 @@ final class RunResults {
                     .with("system", name.system())
                     .with("datum", name.datum()));
             acquirer.requestRepair(first.get());
+            removedAddresses.removed(first.get());
+            pausedHoldings.giveUp(name);
             trigger.ended(name);
+        }
+    }
+
+    /** Takes the result of the search for an address that {@code alive} should have brought back. */
+    void sought(Moment now, DatumName name, boolean isHere) {
+        if (removedAddresses.sought(name, isHere)) {
+            failed(now, name, Step.SCRIPTS, "`alive` has exited with 0, but the address is still missing");
         }
     }
 
@@ -182,6 +212,7 @@ final class RunResults {
         if (holding == null || placed.isEmpty()) {
             return;
         }
+        pausedHoldings.giveUp(name);
         SystemSpec spec = placed.get().spec();
         long version = desiredState.view().configVersion().version();
         failures.values().removeIf(it -> it.resetAt().isBefore(now) || it.version() != version);

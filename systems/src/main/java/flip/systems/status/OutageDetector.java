@@ -111,6 +111,9 @@ final class OutageDetector {
     }
 
     private Outage atOwner(ServerId owner, PlacedGroup placed) {
+        if (snapshot.paused() && !plan.view().isUp(owner)) {
+            return Outage.CERTAIN; // A pause leaves the group with an owner that is down.
+        }
         if (owner.equals(self)) {
             return overdueHere.contains(placed.name()) ? Outage.CERTAIN : Outage.NONE;
         }

@@ -22,6 +22,7 @@ import flip.systems.health.HostFacts.Defect;
 import flip.systems.health.HostFacts.Kind;
 import flip.systems.health.HostFitness;
 import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,6 +40,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -222,6 +224,21 @@ public final class HostMonitor implements AutoCloseable {
         return CompletableFuture.runAsync(this::scan, task -> {
             var _ = executor.schedule(task, pause.toNanos(), TimeUnit.NANOSECONDS);
         });
+    }
+
+    /**
+     * Looks in about a second whether an address is on any interface, because a script may leave the work to a daemon.
+     * There is no answer if the addresses cannot be listed.
+     */
+    public void lookFor(InetAddress address, Consumer<Boolean> answer) {
+        Runnable look = () -> {
+            try {
+                answer.accept(NetworkInterface.getByInetAddress(address) != null);
+            } catch (SocketException e) {
+                log.warn(UNREADABLE, e.getMessage());
+            }
+        };
+        var _ = executor.schedule(look, SETTLE_DELAY.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /** Scans in about a second, because something has failed or changed here. An earlier scan does not count. */

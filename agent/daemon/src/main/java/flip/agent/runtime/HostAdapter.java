@@ -5,8 +5,10 @@ import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Sets;
 import flip.agent.api.Problem;
 import flip.agent.config.value.Settings;
+import flip.agent.config.value.WatchedAddresses;
 import flip.agent.host.AddressWatch;
 import flip.agent.host.HostMonitor;
+import flip.agent.os.IpAddress;
 import flip.agent.os.Threads;
 import flip.membership.protocol.Moment;
 import flip.systems.Node;
@@ -24,9 +26,11 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -246,6 +250,28 @@ final class HostAdapter implements NodeAdapter, AutoCloseable {
             input.submit(new Event.Removed(name.system(), name.datum()));
         }
         removedNanos.values().removeIf(at -> System.nanoTime() - at > WARNING_RETENTION.toNanos());
+    }
+
+    /** Tells the node in about a second whether an address is on any interface of this host. */
+    void lookForAddress(String system, String datum) {
+        IpAddress.ofDatum(datum)
+                .ifPresent(address -> monitor.lookFor(
+                        address.inetAddress(), isHere -> input.submit(new Event.AddressSought(system, datum, isHere))));
+    }
+
+    /** Tells the node whether another machine has a datum. Only an address that the watch knows can be asked for. */
+    void probeAddress(String system, String datum, String configJson) {
+        Consumer<Optional<String>> answer = hardware -> input.submit(new Event.AddressProbed(system, datum, hardware));
+        boolean isWatched = node.plan()
+                .configured(new DatumName(system, datum))
+                .filter(it -> WatchedAddresses.isWatched(
+                        it.spec().kind(), datum, it.datum().settings()))
+                .isPresent();
+        if (isWatched) {
+            watch.probe(system, datum, configJson, answer);
+        } else {
+            answer.accept(Optional.empty());
+        }
     }
 
     /** What the last scan has found missing on this host. Only on the event loop. */

@@ -587,6 +587,16 @@ public final class NodeLoop {
         }
 
         @Override
+        public void lookForAddress(String system, String datum) {
+            host.lookForAddress(system, datum);
+        }
+
+        @Override
+        public void probeAddress(String system, String datum, String configJson) {
+            host.probeAddress(system, datum, configJson);
+        }
+
+        @Override
         public void takeBack(String driver) {
             services.drivers().takeBack(driver);
         }

@@ -228,6 +228,8 @@ class ReplayTest {
                 new Event.LinksProbed(ImmutableList.of(new LinkProbe(
                         text, -1, ImmutableSortedSet.of("ip"), true, ImmutableSortedSet.of(new ServerId("a")), false))),
                 new Event.RouterQueried(text, Optional.of("fe80::1")),
+                new Event.AddressSought("a system", text, true),
+                new Event.AddressProbed("a system", text, Optional.of(text)),
                 new Event.Validated(3, ImmutableSortedSet.of("ip")),
                 new Event.LocksChanged(ImmutableSortedSet.of("/db", text)),
                 new Event.LeaderReturned(),

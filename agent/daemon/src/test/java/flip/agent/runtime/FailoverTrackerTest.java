@@ -200,7 +200,7 @@ class FailoverTrackerTest {
         assertThat(standby.only().gapMs())
                 .as("clients have waited all the time")
                 .isBetween(10_000L, 10_200L);
-        assertThat(standby.only().upperBound()).isFalse();
+        assertThat(standby.only().upperBound()).isTrue();
     }
 
     @Test
@@ -342,6 +342,18 @@ class FailoverTrackerTest {
         cluster.runFor(10);
 
         assertThat(owner.only().cause()).isEqualTo(MoveCause.LEASE_LOST);
+        assertThat(owner.only().gapMs()).isBetween(9000L, 10_500L);
+    }
+
+    @Test
+    void aGapInAPauseEndsWhenTheOwnerHasItsDataAgain() {
+        cluster.order(Order.Kind.PAUSE, "");
+        standby.isCutOff = true;
+        arbiter.isCutOff = true;
+        cluster.runFor(10);
+        arbiter.isCutOff = false;
+        cluster.runFor(10);
+
         assertThat(owner.only().gapMs()).isBetween(9000L, 10_500L);
     }
 

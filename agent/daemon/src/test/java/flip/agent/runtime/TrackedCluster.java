@@ -380,6 +380,11 @@ public final class TrackedCluster {
         public void handOver(LastWillMessages lastWill) {}
 
         @Override
+        public void probeAddress(String system, String datum, String configJson) {
+            after(SCRIPT_TIME, () -> step(new Event.AddressProbed(system, datum, Optional.empty())));
+        }
+
+        @Override
         public void takeBack(String driver) {}
 
         @Override
