@@ -4,8 +4,9 @@ import com.google.common.collect.Comparators;
 import java.nio.charset.StandardCharsets;
 
 /**
- * What one server reports about its health for one system. Apart from {@link Flag#HOLD_DOWN}, nothing here depends on
- * the plan, so the report stays true whichever view is chosen next.
+ * What one server reports about its health for one system. Apart from {@link Flag#HOLD_DOWN} and
+ * {@link Flag#SWITCHOVER_OVERDUE}, nothing here depends on the plan, so the report stays true whichever view is chosen
+ * next.
  *
  * @param now present grade
  * @param next the grade that the server will have if the checks that have begun to fail or to pass keep doing so. Just
@@ -47,7 +48,12 @@ public record HealthCondition(Grade now, Grade next, ServiceRole role, boolean r
          * doubtful case, and not the confirmed one, because version 1.x never sets it, and the replicas of that version
          * must count as live.
          */
-        REPLICA_UNCONFIRMED(1024);
+        REPLICA_UNCONFIRMED(1024),
+        /**
+         * The server holds the data as a primary, and another primary has run beside it for longer than a switchover
+         * takes. The flag ends when the view has marked that one as stale.
+         */
+        SWITCHOVER_OVERDUE(2048);
 
         private final long bit;
 

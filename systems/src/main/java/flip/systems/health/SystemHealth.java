@@ -6,6 +6,7 @@ import flip.membership.protocol.Grade;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.HealthCondition.Flag;
 import flip.membership.protocol.Moment;
+import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServiceRole;
 import flip.systems.catalog.HealthCheck;
 import java.util.Comparator;
@@ -13,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -25,6 +27,7 @@ public final class SystemHealth {
     private final Map<Long, CheckState> checks = new LinkedHashMap<>();
 
     private final ReplicaDetector replica = new ReplicaDetector();
+    private final SwitchoverTimer switchover = new SwitchoverTimer();
 
     private HealthCondition host = HealthCondition.FIT;
     private HealthCondition link = HealthCondition.FIT;
@@ -101,10 +104,17 @@ public final class SystemHealth {
         state.tried(now, failure, isSlow);
         updateRole();
         replica.tried(state, checks.values());
-        return replica.isLiveReplica() != wasLiveReplica
+        boolean isNewlyOverdue = switchover.tried(moment -> roleChecks().allMatch(it -> it.hasPassedSince(moment)));
+        return isNewlyOverdue
+                || replica.isLiveReplica() != wasLiveReplica
                 || !state.condition().equals(before)
                 || state.isUnproven() != wasUnproven
                 || state.isDead(now) != wasDead;
+    }
+
+    /** See {@link SwitchoverTimer#update}. */
+    public void otherPrimariesSeen(Moment now, Set<ServerId> others, boolean isHolding) {
+        switchover.update(now, others, isHolding);
     }
 
     /** Sets whether only host and link count. The checks keep their state meanwhile. */
@@ -200,6 +210,7 @@ public final class SystemHealth {
                                         .allMatch(it -> it.check().isAdvisory()
                                                 || it.next(now).isOk()))
                 .with(Flag.ALL_CHECKS_FAIL, failsAllChecks())
+                .with(Flag.SWITCHOVER_OVERDUE, switchover.isOverdue())
                 .with(Flag.REPLICA_UNCONFIRMED, role == ServiceRole.STANDBY && !replica.isLiveReplica());
     }
 

@@ -367,7 +367,7 @@ public final class DocumentDraft {
                         + " from "
                         + move.from().get(0)
                         + (isOnlyPrimary
-                                ? ", the only primary; first promote a replica"
+                                ? ", the only primary; first demote it and promote a replica"
                                 : "; " + howToSeeWhy(move.datum().datum())));
             }
         }

@@ -1,6 +1,7 @@
 package flip.systems.placement;
 
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Sets;
 import flip.membership.protocol.PrimaryHistory;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServiceRole;
@@ -9,6 +10,7 @@ import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.SystemSpec;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Reads from a view which servers pass the role checks of a system.
@@ -36,6 +38,18 @@ public final class Primaries {
     /** Servers that get nothing even if they pass the role check, by the rules of {@link StalePrimaries}. */
     public static ImmutableSet<ServerId> stale(SystemSpec spec, View view) {
         return ImmutableSet.copyOf(Placement.servers(spec, history(spec, view).stale()));
+    }
+
+    /** Primaries that are neither owners nor stale; none unless the given server is a primary and an owner. */
+    public static Set<ServerId> unmarkedBeside(SystemSpec spec, View view, ServerId owner) {
+        List<ServerId> primaries = of(spec, view);
+        if (!spec.tracksStalePrimaries() || primaries.size() < 2 || !primaries.contains(owner)) {
+            return ImmutableSet.of();
+        }
+        Set<ServerId> owners = Placement.allOwners(spec, view);
+        return owners.contains(owner)
+                ? Sets.difference(ImmutableSet.copyOf(primaries), Sets.union(owners, stale(spec, view)))
+                : ImmutableSet.of();
     }
 
     /** Servers that have been live replicas since they last were owners. */

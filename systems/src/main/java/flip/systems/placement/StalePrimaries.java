@@ -3,6 +3,7 @@ package flip.systems.placement;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedSet;
 import flip.membership.protocol.HealthCondition;
+import flip.membership.protocol.HealthCondition.Flag;
 import flip.membership.protocol.PrimaryHistory;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServiceRole;
@@ -18,21 +19,24 @@ import java.util.function.Predicate;
  *
  * <p>Suppose that db1 crashes, db2 is promoted, and db1 then boots with its old data, still as a primary. Both pass the
  * role check, and if db1 got the address when db2 is away for a moment, clients would lose all writes since the crash.
- * A server therefore becomes <em>stale</em> in two cases:
+ * A server therefore becomes <em>stale</em> in three cases:
  *
  * <ul>
  *   <li>It turns up as a primary beside the owner, without just having been a live replica. A replica that is promoted
  *       before the old primary is demoted is thus not stale, and the address follows that switchover.
+ *   <li>It has been a primary beside the owner for longer than a switchover takes, as after a failover that was called
+ *       off. The owner measures that time, and reports {@link Flag#SWITCHOVER_OVERDUE}.
  *   <li>It was the owner, and a promoted replica has taken its place. This covers a db1 that boots while db2 is away,
  *       as after a power failure, when there is no owner beside which it could turn up. Servers that share their
  *       storage are never live replicas and could not lose the mark, so there a former owner gets it only if it is
  *       still a primary.
  * </ul>
  *
- * <p>A server stays stale until it is a live replica, or a new {@code flip move} names it. An owner is never stale, and
- * nobody becomes stale merely because the system has no owner. So the address returns to a primary that has restarted,
- * and in a new cluster it goes to the first primary that appears. During a pause the plan changes but nothing moves, so
- * an owner counts as replaced only in the view that ends the pause.
+ * <p>A server stays stale until a new {@code flip move} names it, or until it is a live replica while the owner is a
+ * primary. Without such an owner, a replica has nobody from whom it could fetch the missing writes. An owner is never
+ * stale, and nobody becomes stale merely because the system has no owner. So the address returns to a primary that has
+ * restarted, and in a new cluster it goes to the first primary that appears. During a pause the plan changes but
+ * nothing moves, so an owner counts as replaced only in the view that ends the pause.
  */
 final class StalePrimaries {
     private final SystemSpec spec;
@@ -52,8 +56,13 @@ final class StalePrimaries {
     /** Servers that have turned up as primaries in this view, without just having been live replicas. */
     private final Set<ServerId> arrivals;
 
-    /** Servers that cannot be stale in this view: live replicas, and those that a new move names. */
-    private final Set<ServerId> cleared;
+    private final Set<ServerId> liveReplicas;
+
+    /** Servers that a new move names, which cannot be stale in this view. */
+    private final Set<ServerId> named;
+
+    /** Whether one of the {@link #lastOwners} is a primary in this view. */
+    private final boolean isOwnerPrimary;
 
     private final Set<ServerId> stale;
 
@@ -77,10 +86,16 @@ final class StalePrimaries {
                 && !isPrimary(health(before, it))
                 && !health(before, it).isLiveReplica()
                 && !lastOwners.contains(it));
-        cleared = serversThat(it -> health(view, it).isLiveReplica() || isNewlyNamed(it, former, document));
-        boolean isOwnerPrimary = lastOwners.stream().anyMatch(primaries::contains);
-        stale = serversThat(
-                it -> !cleared.contains(it) && (wereStale.contains(it) || (isOwnerPrimary && arrivals.contains(it))));
+        liveReplicas = serversThat(it -> health(view, it).isLiveReplica());
+        named = serversThat(it -> isNewlyNamed(it, former, document));
+        isOwnerPrimary = lastOwners.stream().anyMatch(primaries::contains);
+        // A proposer of version 2.0 ignores the report, so it may still be open when the owner goes.
+        boolean isOverdue = lastOwners.stream()
+                .anyMatch(it -> health(view.isUp(it) ? view : before, it).has(Flag.SWITCHOVER_OVERDUE));
+        stale = serversThat(it -> !named.contains(it)
+                && (wereStale.contains(it)
+                        || (isOwnerPrimary && arrivals.contains(it))
+                        || (isOverdue && isPrimary(health(before, it)) && !lastOwners.contains(it))));
     }
 
     /** Servers to which this view must give nothing. */
@@ -95,9 +110,11 @@ final class StalePrimaries {
         Predicate<ServerId> isReplaced =
                 it -> isSettled && lastHolders.contains(it) && (isPromotion || primaries.contains(it));
         Predicate<ServerId> isPassedOver = it -> !owners.isEmpty() && arrivals.contains(it);
+        boolean hasSource = isOwnerPrimary || owners.stream().anyMatch(primaries::contains);
+        Predicate<ServerId> isCleared = it -> named.contains(it) || (hasSource && liveReplicas.contains(it));
         return new PrimaryHistory.Entry(
                 indexes(it -> !owners.contains(it)
-                        && !cleared.contains(it)
+                        && !isCleared.test(it)
                         && (stale.contains(it) || isReplaced.test(it) || isPassedOver.test(it))),
                 indexes(it -> !isSettled && lastHolders.contains(it)),
                 indexes(it -> replicas.contains(it) && !(isSettled && owners.contains(it))));

@@ -9,15 +9,18 @@ import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
+import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.health.HoldDown;
 import flip.systems.health.Links;
 import flip.systems.health.LocalFitness;
 import flip.systems.placement.PlacedGroup;
 import flip.systems.placement.Plan;
+import flip.systems.placement.Primaries;
 import flip.systems.placement.Reassignment;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
@@ -119,6 +122,9 @@ final class HealthReporter {
         Moment wake = server.isMature() ? Moment.FOREVER : matureAt;
         for (SystemSpec spec : desiredState.plan().systems().values()) {
             LocalFitness local = fitness(spec.name());
+            Set<ServerId> others =
+                    Primaries.unmarkedBeside(spec, desiredState.plan().view(), desiredState.self());
+            local.health().otherPrimariesSeen(now, others, !others.isEmpty() && holdsAny(spec));
             HealthCondition report = local.update(now, spec, server);
             if (!report.equals(HealthCondition.FIT)) {
                 reports.put(spec.name(), report);
@@ -126,6 +132,10 @@ final class HealthReporter {
             wake = Moment.earlier(wake, local.wakeAt(now, spec));
         }
         return wake;
+    }
+
+    private boolean holdsAny(SystemSpec spec) {
+        return spec.data().anyMatch(it -> holdings.state(new DatumName(spec.name(), it.id())) == HoldingState.ALIVE);
     }
 
     /** Returns the latest reports, with their reasons cut to this server's share of the room in a view. */

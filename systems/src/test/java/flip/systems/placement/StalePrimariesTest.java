@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Views in a row, each with one letter for a, b and c: P is a primary, R a live replica, and a dot is a server that is
- * down.
+ * down. O is a primary that reports an overdue switchover.
  */
 class StalePrimariesTest {
     private static final List<String> NAMES = List.of("a", "b", "c");
@@ -56,6 +56,15 @@ class StalePrimariesTest {
             PR. ... .P.         | b | a   | a replica was promoted while all were down
             P.. ... .P. ... P.. | a | ''  | a cold standby fails over and back
             PRR PR. PRP .RP     | ''| c   | a replica returns as a primary beside the owner
+            PR. PP. OP. .P.     | ''| b   | a failover was called off, and the owner's agent restarts
+            PR. PP. OP. .P. PP. | a | b   | the owner returns after that
+            PR. PP. O.. ... .P. | ''| b   | the second primary crashes as its time ends
+            PR. PP. OP. PR. RP. | b | ''  | it is rebuilt, and the next switchover is quick
+            PRR PPR OPP PPP .PP | c | a b | a third server is promoted as the time of the second ends
+            PR. .P. ... R.. P.. | ''| a   | a stale server becomes a replica while there is no primary
+            PR. .P. .R. RR. PR. | ''| a   | it becomes a replica while the last owner is one, too
+            PR. .P. R.. RP.     | b | ''  | the owner returns, and finds it a replica
+            PRR .PR R.R R.P     | c | b   | another replica is promoted, and finds it a replica
             """)
     void theAddressGoesOnlyToAPrimaryThatIsNotStale(String views, String owner, String stale, String story) {
         Stream.of(views.split(" ")).forEach(it -> place(document, it));
@@ -102,6 +111,17 @@ class StalePrimariesTest {
         assertThat(Placement.allOwners(spec(), view)).containsExactly(Given.id("a"));
     }
 
+    /** Version 2.0 carries the owner's report into a view, but marks nobody. */
+    @Test
+    void aReportThatAnOlderProposerHasIgnoredCountsWhenTheOwnerGoes() {
+        Stream.of("PR.", "PP.").forEach(it -> place(document, it));
+        view = facts(document, "OP.").with(view.owners());
+
+        place(document, ".P.");
+
+        assertThat(Placement.allOwners(spec(), view)).isEmpty();
+    }
+
     @Test
     void theMarkStaysWithItsServerWhenAnotherOneLeavesTheSystem() {
         Stream.of("RPR", "R.P", "RPP").forEach(it -> place(document, it));
@@ -121,13 +141,13 @@ class StalePrimariesTest {
         Map<ServerId, ServerConditions> conditions = new TreeMap<>();
         for (int at = 0; at < NAMES.size(); at++) {
             if (letters.charAt(at) != '.') {
-                ServiceRole role = letters.charAt(at) == 'P' ? ServiceRole.PRIMARY : ServiceRole.STANDBY;
+                HealthCondition health = HealthCondition.FIT
+                        .withRole(letters.charAt(at) == 'R' ? ServiceRole.STANDBY : ServiceRole.PRIMARY)
+                        .with(HealthCondition.Flag.SWITCHOVER_OVERDUE, letters.charAt(at) == 'O');
                 conditions.put(
                         Given.id(NAMES.get(at)),
                         new ServerConditions(
-                                ImmutableSortedMap.of("ip", HealthCondition.FIT.withRole(role)),
-                                ImmutableSortedSet.of(),
-                                ImmutableSortedSet.of()));
+                                ImmutableSortedMap.of("ip", health), ImmutableSortedSet.of(), ImmutableSortedSet.of()));
             }
         }
         String[] up = conditions.keySet().stream().map(ServerId::value).toArray(String[]::new);
@@ -138,8 +158,10 @@ class StalePrimariesTest {
         return Objects.requireNonNull(document.systems().get("ip"));
     }
 
-    private static List<ServerId> ids(String name) {
-        return name.isEmpty() ? List.of() : List.of(Given.id(name));
+    private static List<ServerId> ids(String names) {
+        return names.isEmpty()
+                ? List.of()
+                : Stream.of(names.split(" ")).map(Given::id).toList();
     }
 
     private static ClusterSpec document(int version, List<String> carriers) {

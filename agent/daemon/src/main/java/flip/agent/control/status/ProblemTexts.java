@@ -309,7 +309,8 @@ final class ProblemTexts {
                         "was a primary of system %s, and gets nothing until its checks show that it is a live replica"
                                 .formatted(finding.system()))
                 .withRemedy("This ends by itself when its role check has failed twice, without a timeout, while all"
-                        + " its other checks pass.");
+                        + " its other checks pass and the owner is a primary. If that primary is lost for good,"
+                        + " promote the server with the newest data, and run `flip move ADDRESS SERVER`.");
     }
 
     private Problem unowned(Finding finding) {
