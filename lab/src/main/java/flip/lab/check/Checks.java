@@ -35,8 +35,8 @@ public final class Checks {
     /** Creates all invariants, which compare what servers do with the truth. */
     public Checks(GroundTruth truth) {
         partition = new NothingMovesInPartition(truth);
-        noLoss = new NoLoss(truth, chosenViews);
         stalePrimaries = new NoStalePrimary(truth);
+        noLoss = new NoLoss(truth, chosenViews, stalePrimaries);
         tables = new DocumentedTables(truth);
         quorum = new QuorumAgreed(truth, chosenViews);
         orders = new ConfirmedChangesSurvive(truth, chosenViews);

@@ -34,6 +34,7 @@ import java.util.stream.Stream;
  *   <li>Nobody has yet to release anything.
  *   <li>Every order with {@code --for} has expired.
  *   <li>Whoever is excluded from a group is up, and another server has it.
+ *   <li>Every primary beside the owner is stale.
  * </ul>
  */
 public final class NoLoss {
@@ -42,10 +43,12 @@ public final class NoLoss {
 
     private final GroundTruth truth;
     private final ChosenViews chosenViews;
+    private final NoStalePrimary stalePrimaries;
 
-    NoLoss(GroundTruth truth, ChosenViews chosenViews) {
+    NoLoss(GroundTruth truth, ChosenViews chosenViews, NoStalePrimary stalePrimaries) {
         this.truth = truth;
         this.chosenViews = chosenViews;
+        this.stalePrimaries = stalePrimaries;
     }
 
     /** First thing that is still wrong, if these servers reach each other both ways; empty when all is well. */
@@ -76,7 +79,8 @@ public final class NoLoss {
                 .findFirst()
                 .flatMap(status -> needlessExclusion(view, status)
                         .or(() -> needlessCondition(view, status))
-                        .or(() -> misplaced(status, connected)));
+                        .or(() -> misplaced(status, connected))
+                        .or(() -> stalePrimaries.unmarkedPrimary(view)));
     }
 
     /** Whether the configuration in force names that server. A removed one must not be up. */

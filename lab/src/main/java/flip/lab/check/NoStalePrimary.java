@@ -3,6 +3,7 @@ package flip.lab.check;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import flip.membership.protocol.HealthCondition;
+import flip.membership.protocol.HealthCondition.Flag;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServiceRole;
 import flip.membership.protocol.View;
@@ -12,6 +13,7 @@ import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.Placement;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -90,12 +92,20 @@ public final class NoStalePrimary implements Invariant {
         boolean isPaused = truth.document(view.configVersion()).revision().isPaused();
         boolean isPromotion = owners.stream().anyMatch(past.replicas::contains);
         boolean isOwnerPrimary = past.lastOwners.stream().anyMatch(it -> isPrimary(view.health(it, spec.name())));
+        boolean canReplicate =
+                isOwnerPrimary || owners.stream().anyMatch(it -> isPrimary(view.health(it, spec.name())));
+        boolean isOverdue = past.lastOwners.stream()
+                .anyMatch(it ->
+                        (view.isUp(it) ? view : before).health(it, spec.name()).has(Flag.SWITCHOVER_OVERDUE));
         Set<ServerId> passedOver = new TreeSet<>();
         for (ServerId server : spec.servers()) {
             HealthCondition was = before.health(server, spec.name());
             HealthCondition is = view.health(server, spec.name());
-            if (is.isLiveReplica() || !moves(before, spec, server).containsAll(moves(view, spec, server))) {
+            if ((is.isLiveReplica() && canReplicate)
+                    || !moves(before, spec, server).containsAll(moves(view, spec, server))) {
                 past.stale.remove(server);
+            } else if (isOverdue && isPrimary(was) && !past.lastOwners.contains(server)) {
+                past.stale.add(server);
             } else if (isPrimary(is) && !isPrimary(was) && !was.isLiveReplica() && !past.lastOwners.contains(server)) {
                 (isOwnerPrimary ? past.stale : passedOver).add(server);
             } else if (past.lastHolders.contains(server) && !isPaused && (isPromotion || isPrimary(is))) {
@@ -127,6 +137,22 @@ public final class NoStalePrimary implements Invariant {
 
     private static boolean isPrimary(HealthCondition health) {
         return health.role() == ServiceRole.PRIMARY;
+    }
+
+    /** Finds a primary that runs beside the owner and is not stale. No calm cluster has one for long. */
+    Optional<String> unmarkedPrimary(View view) {
+        for (SystemSpec spec : truth.document(view.configVersion()).systems().values()) {
+            Set<ServerId> owners = spec.tracksStalePrimaries() ? Placement.allOwners(spec, view) : ImmutableSet.of();
+            for (ServerId server : spec.servers()) {
+                if (!owners.isEmpty()
+                        && !owners.contains(server)
+                        && isPrimary(view.health(server, spec.name()))
+                        && !isStale(view, spec.name(), server)) {
+                    return Optional.of(server + " is a second primary of " + spec.name() + ", and not stale");
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     /** Servers to which the latest view of that view's cluster had to give nothing. */

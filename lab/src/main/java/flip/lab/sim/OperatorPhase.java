@@ -4,6 +4,7 @@ import com.google.common.collect.Comparators;
 import flip.lab.check.Violation;
 import flip.lab.sim.SimAlerts.Mail;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
 import flip.membership.protocol.Witness;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Order;
@@ -121,10 +122,35 @@ final class OperatorPhase {
             repairServices(false);
         }
         repairServices(true);
+        overrideStaleMarks();
         Order failback = Order.failbackOfAll(
                 new Order.Metadata("operator", cluster.elapsed().toMillis(), 0, ""));
         cluster.proposer()
                 .propose(members().get(0), draft -> draft.removeIf(it -> true).add(failback));
+    }
+
+    /** A rebuild without a primary ends no mark, so the operator has to name a new primary that is stale. */
+    private void overrideStaleMarks() {
+        View view = cluster.checks().chosenViews().highest().orElseThrow();
+        for (SystemSpec spec : monitor.document().systems().values()) {
+            if (!spec.groups().isEmpty()
+                    && !spec.servers().isEmpty()
+                    && cluster.checks()
+                            .stalePrimaries()
+                            .isStale(view, spec.name(), spec.servers().get(0))) {
+                Order move = new Order(
+                        Order.Kind.MOVE,
+                        spec.servers().get(0).value(),
+                        spec.name(),
+                        spec.groups().get(0).name(),
+                        new Order.Metadata("operator", cluster.elapsed().toMillis(), 0, ""));
+                cluster.proposer()
+                        .propose(
+                                members().get(0),
+                                draft -> draft.removeIf(it -> true).add(move));
+                cluster.run(CALM_TIME);
+            }
+        }
     }
 
     private boolean needsRebuild() {

@@ -252,10 +252,18 @@ final class Trial {
                 .plus(availability.groups().possibleHoldDown())
                 .plus(longestExpiry())
                 .plus(longestLinger())
+                .plus(longestSwitchover())
                 .plus(cluster.longestOwnGuard().multipliedBy(2))
                 .plus(hasWitness() ? WITNESS_TIME : Duration.ZERO)
                 .plus(electionsCauseViews() ? ELECTION_TIME : Duration.ZERO)
                 .plus(longestProposal());
+    }
+
+    /** A second primary becomes stale after 10 s (docs/guides/health.md), with the owner's next role check. */
+    private Duration longestSwitchover() {
+        return cluster.simConfig().systems().stream().anyMatch(SystemSpec::tracksStalePrimaries)
+                ? SimHealthChecks.INTERVAL.plusSeconds(10)
+                : Duration.ZERO;
     }
 
     /** The last move may be a planned one. */

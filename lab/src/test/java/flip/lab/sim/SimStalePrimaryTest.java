@@ -29,6 +29,9 @@ class SimStalePrimaryTest {
     private static final String SYSTEM = "lock";
     private static final long A_WHILE = 10_000;
 
+    /** Nearly the longest time for which a switchover may have two primaries. */
+    private static final long SWITCHOVER = 10_000;
+
     /** Ways in which the real primary b is away for a while. */
     enum Absence {
         AGENT(it -> it.stage.host("b").crash(), it -> it.stage.host("b").start()),
@@ -100,7 +103,7 @@ class SimStalePrimaryTest {
 
         for (List<String> turn : List.of(List.of("a", "b"), List.of("b", "a"))) {
             all.startPrimary(turn.get(1));
-            all.stage.run(A_WHILE);
+            all.stage.run(SWITCHOVER);
             assertThat(all.holders()).containsExactly(turn.get(0));
             all.startReplica(turn.get(0));
             all.awaitOn(turn.get(1));
@@ -108,6 +111,55 @@ class SimStalePrimaryTest {
         }
 
         assertThat(Primaries.stale(all.spec, all.view())).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aReplicaThatWasPromotedLongAgoGetsNothingWhileTheOwnerIsAway(Absence absence) {
+        Databases all = new Databases();
+        all.startPrimary("b");
+        all.stage.run(A_WHILE);
+        all.startReplica("a");
+        all.awaitOn("b");
+        all.stage.run(A_WHILE);
+        all.startPrimary("a");
+        all.stage.run(SWITCHOVER + 2000);
+
+        absence.begin.accept(all);
+        all.stage.run(A_WHILE);
+
+        assertThat(all.holders()).isEmpty();
+        absence.end.accept(all);
+        all.awaitOn("b");
+    }
+
+    @Test
+    void aMoveCompletesASwitchoverThatTookTooLong() {
+        Databases all = new Databases();
+        all.startPrimary("b");
+        all.stage.run(2 * SWITCHOVER);
+        all.startReplica("a");
+        all.stage.run(A_WHILE);
+        assertThat(all.holders()).isEmpty();
+
+        all.moveTo("b");
+
+        all.awaitOn("b");
+        assertThat(Primaries.stale(all.spec, all.view())).isEmpty();
+    }
+
+    @Test
+    void aStalePrimaryThatBecomesAReplicaOfNobodyKeepsItsMark() {
+        Databases all = Databases.withStalePrimary();
+        all.stop("b");
+        all.stage.run(A_WHILE);
+
+        all.startReplica("a");
+        all.stage.run(A_WHILE);
+        all.startPrimary("a");
+        all.stage.run(A_WHILE);
+
+        assertThat(all.holders()).isEmpty();
     }
 
     @Test
@@ -224,6 +276,27 @@ class SimStalePrimaryTest {
         Mutant mutant = Mutant.of("flip.systems.health.ReplicaDetector", "ROUNDS = 2", "ROUNDS = 1");
 
         assertThat(mutant.run(SimStalePrimaryTest::outcomeOfAnAbsence)).isEqualTo("on [a]");
+    }
+
+    @Test
+    @Tag("slow")
+    void theCheckerCatchesAPlanThatIgnoresAnOverdueSwitchover() {
+        Mutant mutant = Mutant.of("flip.systems.placement.StalePrimaries", "(isOverdue && ", "(false && ");
+
+        assertThat(mutant.run(SimStalePrimaryTest::outcomeOfALongSwitchover)).isEqualTo("I26");
+    }
+
+    private static String outcomeOfALongSwitchover() {
+        try {
+            Databases all = new Databases();
+            all.startPrimary("b");
+            all.stage.run(2 * SWITCHOVER);
+            all.stop("a");
+            all.stage.run(A_WHILE);
+            return "on " + all.holders();
+        } catch (Violation violation) {
+            return violation.invariant();
+        }
     }
 
     /** Returns the invariant that breaks when b's database stops beside the stale a, or else who has the address. */
