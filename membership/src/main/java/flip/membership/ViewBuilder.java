@@ -11,6 +11,7 @@ import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Incarnation;
+import flip.membership.protocol.OwnerHistory;
 import flip.membership.protocol.Owners;
 import flip.membership.protocol.PrimaryHistory;
 import flip.membership.protocol.RecoveryHistory;
@@ -288,7 +289,9 @@ final class ViewBuilder {
                 keptConditions(),
                 recoveryHistory,
                 witness,
-                base.owners().with(PrimaryHistory.of(base.epoch() + 1, PrimaryHistory.in(base))),
+                base.owners()
+                        .with(PrimaryHistory.of(base.epoch() + 1, PrimaryHistory.in(base)))
+                        .with(OwnerHistory.of(base.epoch() + 1, OwnerHistory.in(base))),
                 base.extensions());
     }
 }

@@ -16,18 +16,20 @@ import java.util.Optional;
  * @param formerlyAvailable present if the proposer of the view lacked the document, and so could only copy the owners.
  *     The defaults are then those for these servers, which were available at the last placement
  * @param history what the next placement has to know about earlier primaries
+ * @param lastOwners what it has to know about the earlier owners of groups
  */
 public record Owners(
         ImmutableSortedMap<String, Overrides> systems,
         Optional<ImmutableSortedSet<ServerId>> formerlyAvailable,
-        PrimaryHistory history) {
+        PrimaryHistory history,
+        OwnerHistory lastOwners) {
     /** Each group is on its first available server. */
     public static final Owners DEFAULT = new Owners(ImmutableSortedMap.of(), Optional.empty());
 
     /** Makes owners without a history. */
     public Owners(
             ImmutableSortedMap<String, Overrides> systems, Optional<ImmutableSortedSet<ServerId>> formerlyAvailable) {
-        this(systems, formerlyAvailable, PrimaryHistory.NONE);
+        this(systems, formerlyAvailable, PrimaryHistory.NONE, OwnerHistory.NONE);
     }
 
     /**
@@ -53,7 +55,12 @@ public record Owners(
 
     /** Returns these owners with another history. */
     public Owners with(PrimaryHistory other) {
-        return new Owners(systems, formerlyAvailable, other);
+        return new Owners(systems, formerlyAvailable, other, lastOwners);
+    }
+
+    /** Returns these owners with other last owners. */
+    public Owners with(OwnerHistory other) {
+        return new Owners(systems, formerlyAvailable, history, other);
     }
 
     /**
@@ -67,6 +74,7 @@ public record Owners(
                         systems,
                         Optional.of(ImmutableSortedSet.copyOf(
                                 Sets.filter(view.serverStates().keySet(), view::isAvailable))),
-                        history);
+                        history,
+                        lastOwners);
     }
 }

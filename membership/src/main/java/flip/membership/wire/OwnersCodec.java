@@ -3,6 +3,7 @@ package flip.membership.wire;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import flip.membership.protocol.ClusterConfig;
+import flip.membership.protocol.OwnerHistory;
 import flip.membership.protocol.Owners;
 import flip.membership.protocol.PrimaryHistory;
 import flip.membership.protocol.Roster;
@@ -58,6 +59,19 @@ final class OwnersCodec {
                     in.text("a system's name", ViewCodec.MAX_NAME_LENGTH),
                     new PrimaryHistory.Entry(readServers(in), readServers(in), readServers(in))));
 
+    private static final WireList<Map.Entry<String, ImmutableSortedMap<Integer, ImmutableSortedSet<Integer>>>>
+            LAST_OWNERS = new WireList<>(
+                    "systems with last owners",
+                    ClusterConfig.MAX_BYTES,
+                    2,
+                    (out, system) -> {
+                        out.text(system.getKey(), ViewCodec.MAX_NAME_LENGTH);
+                        GROUPS.write(out, system.getValue().entrySet());
+                    },
+                    in -> Map.entry(
+                            in.text("a system's name", ViewCodec.MAX_NAME_LENGTH),
+                            ImmutableSortedMap.copyOf(GROUPS.readSorted(in, Map.Entry::getKey))));
+
     private OwnersCodec() {}
 
     static void write(WireWriter out, Owners owners) {
@@ -83,6 +97,17 @@ final class OwnersCodec {
         return new PrimaryHistory(
                 in.number("the epoch of a history of primaries"),
                 ImmutableSortedMap.copyOf(HISTORIES.readSorted(in, Map.Entry::getKey)));
+    }
+
+    static void writeLastOwners(WireWriter out, OwnerHistory history) {
+        out.number(history.epoch());
+        LAST_OWNERS.write(out, history.systems().entrySet());
+    }
+
+    static OwnerHistory readLastOwners(WireReader in) throws WireException {
+        return new OwnerHistory(
+                in.number("the epoch of a history of owners"),
+                ImmutableSortedMap.copyOf(LAST_OWNERS.readSorted(in, Map.Entry::getKey)));
     }
 
     private static ImmutableSortedSet<Integer> readServers(WireReader in) throws WireException {

@@ -7,6 +7,7 @@ import com.google.common.primitives.Ints;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Incarnation;
+import flip.membership.protocol.OwnerHistory;
 import flip.membership.protocol.Owners;
 import flip.membership.protocol.PrimaryHistory;
 import flip.membership.protocol.RecoveryHistory;
@@ -85,6 +86,10 @@ public final class ViewCodec {
     private static final Section<PrimaryHistory> PRIMARY_SECTION =
             new Section<>(8, PrimaryHistory.NONE, OwnersCodec::writeHistory, OwnersCodec::readHistory);
 
+    /** Needs no new protocol level either. */
+    private static final Section<OwnerHistory> LAST_OWNER_SECTION =
+            new Section<>(9, OwnerHistory.NONE, OwnersCodec::writeLastOwners, OwnersCodec::readLastOwners);
+
     /** Known kind of section. A view without it has the value {@code absent}. */
     private record Section<T>(long tag, T absent, BiConsumer<WireWriter, T> writer, WireList.Reader<T> reader) {
         void put(Map<Long, WireWriter> sections, T value) {
@@ -123,8 +128,9 @@ public final class ViewCodec {
         HISTORY_SECTION.put(sections, view.recoveryHistory());
         WITNESS_SECTION.put(sections, view.witness());
         LEVEL_SECTION.put(sections, view.extensions().level());
-        OWNER_SECTION.put(sections, view.owners().with(PrimaryHistory.NONE));
+        OWNER_SECTION.put(sections, view.owners().with(PrimaryHistory.NONE).with(OwnerHistory.NONE));
         PRIMARY_SECTION.put(sections, view.owners().history());
+        LAST_OWNER_SECTION.put(sections, view.owners().lastOwners());
         view.extensions().sections().forEach((tag, bytes) -> {
             WireWriter section = new WireWriter();
             bytes.forEach(section::octet);
@@ -192,7 +198,10 @@ public final class ViewCodec {
                 CONDITION_SECTION.take(sections),
                 HISTORY_SECTION.take(sections),
                 WITNESS_SECTION.take(sections),
-                OWNER_SECTION.take(sections).with(PRIMARY_SECTION.take(sections)),
+                OWNER_SECTION
+                        .take(sections)
+                        .with(PRIMARY_SECTION.take(sections))
+                        .with(LAST_OWNER_SECTION.take(sections)),
                 new ViewExtensions(
                         LEVEL_SECTION.take(sections),
                         ImmutableSortedMap.copyOf(Maps.transformValues(sections, WireReader::rest))));

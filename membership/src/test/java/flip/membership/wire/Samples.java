@@ -21,6 +21,7 @@ import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.LeaseGrant;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.OverdueGroups;
+import flip.membership.protocol.OwnerHistory;
 import flip.membership.protocol.Owners;
 import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.PossibleHoldings;
@@ -368,6 +369,7 @@ public final class Samples {
                 .put("chosen-with-owners", new Message.Chosen(view().with(owners())))
                 .put("chosen-with-due-owners", new Message.Chosen(view().with(owners().copiedFrom(view()))))
                 .put("chosen-with-primary-history", new Message.Chosen(view().with(owners().with(primaryHistory()))))
+                .put("chosen-with-last-owners", new Message.Chosen(view().with(owners().with(lastOwners()))))
                 .put("view-wanted", new Message.ViewWanted())
                 .put("configuration-wanted", new Message.ConfigurationWanted(new ConfigVersion(2, 3)))
                 .put("configuration-offered", new Message.ConfigurationOffered(new ConfigVersion(2, 9), "{}"))
@@ -437,6 +439,13 @@ public final class Samples {
                         "ip",
                         new PrimaryHistory.Entry(
                                 ImmutableSortedSet.of(0, 254), ImmutableSortedSet.of(1), ImmutableSortedSet.of(2))));
+    }
+
+    private static OwnerHistory lastOwners() {
+        return new OwnerHistory(
+                view().epoch(),
+                ImmutableSortedMap.of(
+                        "ip", ImmutableSortedMap.of(0, ImmutableSortedSet.of(254), 300, ImmutableSortedSet.of())));
     }
 
     private static Owners owners() {

@@ -189,6 +189,18 @@ public record SystemSpec(
         return supervision.ownership().follow().isPresent();
     }
 
+    /**
+     * Returns whether an unhealthy server may only keep its data or take them back, but not take them over. The user's
+     * own {@code alive} may start a service on a copy whose health check says that it lacks writes, whereas a plain
+     * address on an unhealthy server does no harm.
+     */
+    public boolean needsHealthToTakeOver() {
+        return kind != Kind.REPLICATE
+                && !supervision.ownership().releasesWhenAllFail()
+                && steps.stream()
+                        .anyMatch(it -> it.step() == Step.SCRIPTS && !AddressTools.acquires(it.name(Verb.ALIVE)));
+    }
+
     /** Returns whether only a primary may hold the data. */
     public boolean hasRoleCheck() {
         return supervision.health().stream().anyMatch(HealthCheck::role);

@@ -193,11 +193,10 @@ public final class LocalFitness {
         if (link.state() != Link.State.DEAD) {
             return HealthCondition.FIT;
         }
-        // The port may work and lose only the probes. If the system releases its data when all servers fail, such a
-        // mistake could leave them without an owner, so the server is only deprioritized.
-        return HealthCondition.of(
-                spec.supervision().ownership().releasesWhenAllFail() ? Fitness.AVOIDED : Fitness.UNFIT,
-                link.reason(self));
+        // The port may work and lose only the probes. If an unhealthy server gets no data even when no other one is
+        // left, such a mistake could leave them without an owner, so the server is only deprioritized.
+        boolean isRefused = spec.supervision().ownership().releasesWhenAllFail() || spec.needsHealthToTakeOver();
+        return HealthCondition.of(isRefused ? Fitness.AVOIDED : Fitness.UNFIT, link.reason(self));
     }
 
     /** Moment at which {@link #update} is due. */

@@ -129,21 +129,31 @@ public final class Candidates {
     ImmutableSet<ServerId> eligible(DataGroup group) {
         return group.orders().isEmpty() && !excludedGroups.contains(group.name())
                 ? eligibleByDefault
-                : withoutExcluded(
-                        only(allowed, it -> !isBlocked(it, group) || isLastResort(it, group)),
-                        it -> view.isExcluded(it, spec.name(), group.name()));
+                : eligibleAmong(allowed, group);
+    }
+
+    /** Returns the same, but without the unhealthy servers that fail the test. */
+    ImmutableSet<ServerId> eligible(DataGroup group, Predicate<ServerId> mayBeUnhealthy) {
+        ImmutableSet<ServerId> left = only(allowed, it -> !health(it).now().isFailed() || mayBeUnhealthy.test(it));
+        return left.size() == allowed.size() ? eligible(group) : eligibleAmong(left, group);
+    }
+
+    private ImmutableSet<ServerId> eligibleAmong(Set<ServerId> servers, DataGroup group) {
+        return withoutExcluded(
+                only(servers, it -> !isBlocked(it, group) || isLastResort(it, servers, group)),
+                it -> view.isExcluded(it, spec.name(), group.name()));
     }
 
     /**
      * Returns whether a server that is drained only for a reboot may have the group anyway, because no other server
      * works in its place.
      */
-    private boolean isLastResort(ServerId server, DataGroup group) {
+    private boolean isLastResort(ServerId server, Set<ServerId> servers, DataGroup group) {
         if (group.isBarredFrom(server)) {
             return false;
         }
         Set<ServerId> others =
-                only(allowed, it -> !isBlocked(it, group) && !view.isExcluded(it, spec.name(), group.name()));
+                only(servers, it -> !isBlocked(it, group) && !view.isExcluded(it, spec.name(), group.name()));
         return others.isEmpty()
                 || (!health(server).isOutOfService()
                         && others.stream().noneMatch(it -> worksInPlaceOf(spec, view, it, server)));

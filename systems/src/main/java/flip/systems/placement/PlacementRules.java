@@ -4,9 +4,11 @@ import com.google.common.base.Suppliers;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Iterables;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.HealthCondition.Flag;
+import flip.membership.protocol.OwnerHistory;
 import flip.membership.protocol.Owners;
 import flip.membership.protocol.PrimaryHistory;
 import flip.membership.protocol.ServerId;
@@ -49,7 +51,8 @@ import java.util.function.Supplier;
  * </ol>
  *
  * <p>In a system with a role check, only a primary can hold a group, and {@link StalePrimaries} rules out some of
- * those.
+ * those. Where {@code alive} is the user's own, an unhealthy server can hold a group only if it is among its
+ * {@link LastOwners}, if the group is new, or if a new move names that server.
  *
  * <p>During a pause nobody carries out a move, so each group keeps its owners, even those that are down. The plan thus
  * goes on naming the server that had a group, which can then take it back after a gap in the network.
@@ -70,6 +73,7 @@ public final class PlacementRules {
     private final Optional<StalePrimaries> primaries;
 
     private final Candidates candidates;
+    private final LastOwners lastOwners;
 
     private PlacementRules(SystemSpec spec, ClusterSpec former, View before, ClusterSpec document, View view) {
         this.spec = spec;
@@ -85,6 +89,7 @@ public final class PlacementRules {
                 : Optional.empty();
         candidates = new Candidates(
                 spec, view, primaries.map(StalePrimaries::stale).orElse(ImmutableSet.of()), this::withoutEndedWaits);
+        lastOwners = new LastOwners(spec, revision.isPaused());
     }
 
     /**
@@ -111,6 +116,8 @@ public final class PlacementRules {
         Supplier<PreviousPlacement> previous = Suppliers.memoize(() -> new PreviousPlacement(former, before));
         ImmutableSortedMap.Builder<String, Owners.Overrides> systems = ImmutableSortedMap.naturalOrder();
         ImmutableSortedMap.Builder<String, PrimaryHistory.Entry> histories = ImmutableSortedMap.naturalOrder();
+        ImmutableSortedMap.Builder<String, ImmutableSortedMap<Integer, ImmutableSortedSet<Integer>>> lastOwners =
+                ImmutableSortedMap.naturalOrder();
         for (SystemSpec spec : document.systems().values()) {
             PlacementRules rules = new PlacementRules(spec, former, before, document, view);
             List<ImmutableList<ServerId>> owners = rules.placeAll(previous);
@@ -118,13 +125,19 @@ public final class PlacementRules {
                     .map(it -> it.history(ImmutableSet.copyOf(Iterables.concat(owners))))
                     .filter(it -> !it.equals(PrimaryHistory.Entry.NONE))
                     .ifPresent(it -> histories.put(spec.name(), it));
+            Optional.of(rules.lastOwners.records())
+                    .filter(it -> !it.isEmpty())
+                    .ifPresent(it -> lastOwners.put(spec.name(), it));
             Owners.Overrides overrides = Placement.encode(spec, view, owners);
             if (!overrides.equals(Owners.Overrides.NONE)) {
                 systems.put(spec.name(), overrides);
             }
         }
         return new Owners(
-                systems.buildOrThrow(), Optional.empty(), PrimaryHistory.of(view.epoch(), histories.buildOrThrow()));
+                systems.buildOrThrow(),
+                Optional.empty(),
+                PrimaryHistory.of(view.epoch(), histories.buildOrThrow()),
+                OwnerHistory.of(view.epoch(), lastOwners.buildOrThrow()));
     }
 
     private List<ImmutableList<ServerId>> placeAll(Supplier<PreviousPlacement> previous) {
@@ -134,21 +147,52 @@ public final class PlacementRules {
                 Optional<PlacedGroup> was = previous.get().find(spec, group);
                 owners.add(placeGroup(
                         group,
+                        was.map(PlacedGroup::spec).orElse(spec),
                         was.map(PlacedGroup::group).orElse(group),
                         was.map(PlacedGroup::owners).orElse(ImmutableList.of())));
             }
         } else {
             Placement placement = new Placement(spec, before);
-            spec.groups().forEach(group -> owners.add(placeGroup(group, group, placement.owners(owners.size()))));
+            spec.groups().forEach(group -> owners.add(placeGroup(group, spec, group, placement.owners(owners.size()))));
         }
         return owners;
     }
 
-    private ImmutableList<ServerId> placeGroup(DataGroup group, DataGroup former, List<ServerId> owners) {
+    private ImmutableList<ServerId> placeGroup(
+            DataGroup group, SystemSpec formerSpec, DataGroup former, List<ServerId> owners) {
+        Optional<List<ServerId>> last =
+                spec.needsHealthToTakeOver() ? LastOwners.of(formerSpec, before, former, owners) : Optional.empty();
+        if (last.isEmpty()) {
+            return choose(group, former, candidates.eligible(group), owners);
+        }
+        ImmutableSet<ServerId> eligible =
+                candidates.eligible(group, it -> last.get().contains(it) || isNewlyNamed(it, group, former));
+        ImmutableList<ServerId> next = choose(group, former, eligible, owners);
+        // A move that is ordered during a pause must still count when the pause ends.
+        lastOwners.placed(
+                group, next, next.stream().anyMatch(it -> isNewlyNamed(it, group, former)) ? next : last.get());
+        return next;
+    }
+
+    /**
+     * Returns whether this view brings a move of the group to the server. An older move does not count, because the
+     * operator ordered it before the server became unhealthy.
+     */
+    private static boolean isNewlyNamed(ServerId server, DataGroup group, DataGroup former) {
+        return group.move()
+                .filter(it -> it.kind() == Order.Kind.MOVE && it.server().equals(server.value()))
+                .filter(move -> former.orders().stream()
+                        .noneMatch(it -> it.isMove()
+                                && it.server().equals(move.server())
+                                && it.note().equals(move.note())))
+                .isPresent();
+    }
+
+    private ImmutableList<ServerId> choose(
+            DataGroup group, DataGroup former, ImmutableSet<ServerId> eligible, List<ServerId> owners) {
         if (revision.isPaused() && staysInPause(group, former, owners)) {
             return spec.servers().stream().filter(owners::contains).collect(ImmutableList.toImmutableList());
         }
-        ImmutableSet<ServerId> eligible = candidates.eligible(group);
         boolean isReplicated = spec.kind() == SystemSpec.Kind.REPLICATE;
         if (eligible.isEmpty()) {
             return owners.stream()
@@ -191,6 +235,11 @@ public final class PlacementRules {
         }
         if (isSurelyBetter(first, owner)) {
             return first; // Rule 2.
+        }
+        if (spec.needsHealthToTakeOver()
+                && isNewlyNamed(first, group, former)
+                && candidates.health(owner).best().isFailed()) {
+            return first; // A drain cannot take the group from one unhealthy server to another, so a move has to.
         }
         boolean isPreferred = Placement.first(spec, group, it -> it.equals(first) || it.equals(owner))
                 .equals(first);

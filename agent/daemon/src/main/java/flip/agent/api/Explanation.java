@@ -14,6 +14,7 @@ import flip.systems.catalog.SystemSpec;
 import flip.systems.forecast.Forecast;
 import flip.systems.forecast.Forecaster;
 import flip.systems.placement.Candidates;
+import flip.systems.placement.LastOwners;
 import flip.systems.placement.Leadership;
 import flip.systems.placement.Obstacles;
 import flip.systems.placement.Placement;
@@ -181,6 +182,10 @@ public record Explanation(
         private String reason() {
             if (group.isDisabled()) {
                 return ConfigReport.sentence(group.disabling().orElseThrow(), List.of(spec));
+            }
+            Optional<String> refusal = LastOwners.whyUnowned(spec, view, group);
+            if (owners.isEmpty() && refusal.isPresent()) {
+                return refusal.get();
             }
             if (spec.hasRoleCheck()) {
                 return owners.isEmpty()

@@ -29,6 +29,7 @@ import flip.systems.diagnosis.Finding.Cause;
 import flip.systems.diagnosis.Finding.Detail;
 import flip.systems.diagnosis.ProblemCode;
 import flip.systems.health.HoldDown;
+import flip.systems.placement.LastOwners;
 import flip.systems.placement.Leadership;
 import flip.systems.placement.Primaries;
 import flip.systems.reconciler.FailedRelease;
@@ -314,13 +315,21 @@ final class ProblemTexts {
     }
 
     private Problem unowned(Finding finding) {
+        Optional<SystemSpec> found = agent.systems().stream()
+                .filter(it -> it.name().equals(finding.system()))
+                .findFirst();
+        Optional<String> refusal = found.flatMap(
+                it -> it.groupOf(finding.datum()).flatMap(group -> LastOwners.whyUnowned(it, status.view(), group)));
+        if (refusal.isPresent()) {
+            return ofDatum(finding, "has no owner: " + refusal.get())
+                    .withRemedy("Bring the last owner back, or repair one of the other servers. To start it on an"
+                            + " unhealthy server anyway, whose data may be out of date, run `flip move %s SERVER`."
+                                    .formatted(finding.datum()));
+        }
         if (finding.cause() != Cause.NO_LEADER) {
             return Problem.of(finding.code(), "no server can hold " + describe(name(finding)));
         }
-        SystemSpec spec = agent.systems().stream()
-                .filter(it -> it.name().equals(finding.system()))
-                .findFirst()
-                .orElseThrow();
+        SystemSpec spec = found.orElseThrow();
         // The configuration may be a moment ahead of the status.
         DataGroup group =
                 spec.groupOf(finding.datum()).orElseGet(() -> spec.groups().get(0));
