@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -35,12 +36,17 @@ import java.util.stream.Stream;
  *       a drill or from a drain that was given up.
  *   <li>A server that has its turn to reboot can hold a group only if no other server would serve as well.
  *   <li>During a pause, a group keeps its owners instead, unless an order, the configuration or a role moves it.
+ *   <li>Where {@code alive} is the user's own, an unhealthy server can hold a group only if it had the group last, if
+ *       the group has never had an owner, or if a new move names that server.
  *   <li>A view whose placement is due has the owners of the one before.
  * </ul>
  */
 final class FitComesFirst implements Invariant {
     private final GroundTruth truth;
     private final NoStalePrimary stalePrimaries;
+
+    /** The tracker of the latest view, by the id of the cluster. */
+    private final Map<Long, LastOwnerTracker> trackers = new TreeMap<>();
 
     FitComesFirst(GroundTruth truth, NoStalePrimary stalePrimaries) {
         this.truth = truth;
@@ -57,6 +63,9 @@ final class FitComesFirst implements Invariant {
         ClusterSpec document = truth.document(view.configVersion());
         ClusterSpec former = truth.document(before.configVersion());
         Map<DatumName, Move> previous = Maps.uniqueIndex(Move.ofAll(former, before), Move::datum);
+        LastOwnerTracker lastOwners =
+                new LastOwnerTracker(Optional.ofNullable(trackers.get(view.clusterId())), former, document);
+        trackers.put(view.clusterId(), lastOwners);
         for (SystemSpec spec : document.systems().values()) {
             Map<String, ImmutableList<ServerId>> owners = Placement.of(spec, view);
             for (DataGroup group : spec.groups()) {
@@ -85,6 +94,7 @@ final class FitComesFirst implements Invariant {
                         .anyMatch(it -> it.kind() == Order.Kind.DRAIN_STEP
                                 && it.concerns(spec.name(), group.name())
                                 && to.contains(new ServerId(it.server())));
+                LastOwnerTracker.Exemptions exemptions = lastOwners.follow(spec, group, was, to);
                 if (document.revision().isPaused() && !view.owners().isDue() && mayStayInPause(spec, group, from)) {
                     if (Set.copyOf(from).equals(Set.copyOf(to))) {
                         continue;
@@ -102,6 +112,7 @@ final class FitComesFirst implements Invariant {
                                 before,
                                 view,
                                 stalePrimaries.ruledOut(view, spec.name()),
+                                exemptions,
                                 isOrdered,
                                 isFailback,
                                 hasDrillEnded || isDrainAborted)
@@ -131,6 +142,7 @@ final class FitComesFirst implements Invariant {
             View before,
             View view,
             Set<ServerId> stale,
+            LastOwnerTracker.Exemptions exemptions,
             boolean isOrdered,
             boolean isFailback,
             boolean isReturning) {
@@ -165,6 +177,8 @@ final class FitComesFirst implements Invariant {
                             .noneMatch(it -> health(it)
                                     .worst()
                                     .isBetterThan(health(owner).best())))
+                    .filter(owner -> !(exemptions.named().containsAll(to)
+                            && health(owner).best().isFailed()))
                     .filter(owner -> isReplicated || !(isReturning || goesHome(owner, to.get(0))))
                     .map(owner -> "no rule takes it from " + owner)
                     .findFirst();
@@ -206,6 +220,8 @@ final class FitComesFirst implements Invariant {
             List<ServerId> usable = spec.servers().stream()
                     .filter(it -> isUsable(it) && (!needsRole() || health(it).role() == ServiceRole.PRIMARY))
                     .filter(it -> !stale.contains(it))
+                    .filter(it -> !health(it).now().isFailed()
+                            || exemptions.mayBeUnhealthy().contains(it))
                     .toList();
             List<ServerId> allowed = usable.stream()
                     .filter(it -> !hasTurnToReboot(it) || isLastResort(it, usable))

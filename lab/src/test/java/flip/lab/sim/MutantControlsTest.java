@@ -329,6 +329,16 @@ class MutantControlsTest {
                                 "now.plus(limit).plus(limit)"),
                         MutantControlsTest::lingering,
                         17),
+                of(
+                        "an unhealthy server that takes over with the user's own alive",
+                        Mutant.of("flip.systems.placement.Candidates", "|| mayBeUnhealthy.test(it)", "|| true"),
+                        () -> SMALL.always(Fault.UNFIT, CRASH).only(Fault.NO_INTERFACE),
+                        1),
+                of(
+                        "a switchover that is never overdue",
+                        Mutant.of("flip.systems.health.SwitchoverTimer", "!overdue.isEmpty()", "false"),
+                        () -> SMALL.always(Fault.UNFIT).only(Fault.UNFIT),
+                        1),
                 of("an alive before the others have released", ALIVE_BEFORE_RELEASE, () -> SMALL, 3),
                 of(
                         "an incarnation that begins before the start sweep is over",
