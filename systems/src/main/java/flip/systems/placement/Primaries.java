@@ -58,7 +58,7 @@ public final class Primaries {
     }
 
     /** Servers that last had the data of a system that has no owner, or is paused. */
-    static ImmutableSet<ServerId> lastOwners(SystemSpec spec, View view) {
+    public static ImmutableSet<ServerId> lastOwners(SystemSpec spec, View view) {
         return ImmutableSet.copyOf(Placement.servers(spec, history(spec, view).lastOwners()));
     }
 

@@ -17,6 +17,7 @@ import flip.membership.protocol.Fitness;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServiceRole;
+import flip.membership.protocol.View;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Guard;
@@ -334,15 +335,9 @@ final class ProblemTexts {
         DataGroup group =
                 spec.groupOf(finding.datum()).orElseGet(() -> spec.groups().get(0));
         if (spec.hasRoleCheck()) {
-            List<ServerId> primaries = Primaries.of(spec, status.view());
-            boolean areAllStale =
-                    !primaries.isEmpty() && Primaries.stale(spec, status.view()).containsAll(primaries);
             return ofDatum(finding, "has no owner: " + Primaries.whyUnowned(spec, status.view(), group))
-                    .withRemedy((areAllStale
-                                    ? "A stale primary does not get the address, so bring back the primary that had it last."
-                                    : "Only a primary gets the address, so bring the primary back or promote a replica.")
-                            + " `flip why "
-                            + finding.datum() + "` shows the result of each check.");
+                    .withRemedy(howToGetAPrimary(spec) + " `flip why " + finding.datum()
+                            + "` shows the result of each check.");
         }
         Optional<String> obstacle = Explanation.whyNoLeader(spec, status.view(), agent.elections());
         if (obstacle.isPresent()) {
@@ -360,6 +355,28 @@ final class ProblemTexts {
                                 ? "Wait for the leader's service to start. After five minutes, flip asks that leader to step down."
                                 : "The system follows the leader of an election, so run a candidate on one of its healthy"
                                         + " servers. If the leader runs on any other server, stop it there.");
+    }
+
+    /** Never advises a promotion beside a database that may still take writes, which would give it two primaries. */
+    private String howToGetAPrimary(SystemSpec spec) {
+        View view = status.view();
+        List<ServerId> primaries = Primaries.of(spec, view);
+        if (!primaries.isEmpty()) {
+            return Primaries.stale(spec, view).containsAll(primaries)
+                    ? "A stale primary does not get the address, so bring back the primary that had it last."
+                    : "The primary still runs, so do not promote a replica beside it. Remove what keeps the address away.";
+        }
+        if (spec.hasAuthoritativeRoleCheck()) {
+            return "Only a primary gets the address. Ask the tool that chooses it where it is, and make sure that flip runs there.";
+        }
+        return Primaries.lastOwners(spec, view).stream()
+                .filter(it -> !view.isUp(it))
+                .findFirst()
+                .map(it ->
+                        ("The last primary, %s, may still run and take writes, because flip knows only that its agent is away."
+                                        + " Bring that agent back, or stop the database there before you promote a replica.")
+                                .formatted(it))
+                .orElse("Only a primary gets the address, so bring the primary back or promote a replica.");
     }
 
     private Problem lacking(Finding finding) {
