@@ -295,7 +295,7 @@ record ConfigCommands(
         return ConfigDifferences.sentence(data) + (data.size() == 1 ? " is " : " are ");
     }
 
-    /** Steps that were written for one owner, such as a promotion, must not get two by surprise. */
+    /** Steps that were written for one owner, such as a single worker, must not get two by surprise. */
     private static void refuseSecondGroup(SystemSpec spec, List<String> data) {
         int groups = spec.groups().size();
         long added = data.stream().filter(it -> spec.groupOf(it).isEmpty()).count();
