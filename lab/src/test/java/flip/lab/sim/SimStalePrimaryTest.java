@@ -12,8 +12,10 @@ import flip.systems.catalog.FailbackPolicy;
 import flip.systems.catalog.HealthCheck;
 import flip.systems.catalog.Order;
 import flip.systems.catalog.SystemSpec;
+import flip.systems.event.Event;
 import flip.systems.placement.DocumentDraft;
 import flip.systems.placement.Primaries;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -28,6 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class SimStalePrimaryTest {
     private static final String SYSTEM = "lock";
     private static final long A_WHILE = 10_000;
+    private static final long MATURE = 5000;
 
     /** Nearly the longest time for which a switchover may have two primaries. */
     private static final long SWITCHOVER = 10_000;
@@ -202,6 +205,32 @@ class SimStalePrimaryTest {
         all.awaitOn("a");
     }
 
+    /** It waits only for one {@code ping_timeout}, in which it tells the voters its role and its health. */
+    @Test
+    void theOnlyPrimaryDoesNotWaitForMatureAfterARestart() {
+        assertThat(millisAwayInARestart()).isBetween(1500L, 1600L);
+    }
+
+    @Test
+    @Tag("slow")
+    void aServerThatIsNotNeededWouldWaitForMature() {
+        Mutant mutant = Mutant.of("flip.systems.Node", "if (plan.needs(self))", "if (false)");
+
+        assertThat(mutant.run(SimStalePrimaryTest::millisAwayInARestart)).isGreaterThan(MATURE);
+    }
+
+    private static long millisAwayInARestart() {
+        Databases all = new Databases(Databases::startReplica, MATURE);
+        all.stage.cluster().restartsByItself(all.stage.host("a").id(), false);
+        all.stage.host("a").deliver(new Event.Leave());
+        all.stage.until(() -> !all.stage.host("a").isRunning());
+        Duration stoppedAt = all.stage.cluster().elapsed();
+
+        all.stage.host("a").start();
+        all.awaitOn("a");
+        return all.stage.cluster().elapsed().minus(stoppedAt).toMillis();
+    }
+
     @Test
     void aReplicaThatWasPromotedDuringAPowerFailureGetsTheAddress() {
         Databases all = new Databases();
@@ -321,7 +350,11 @@ class SimStalePrimaryTest {
         }
 
         Databases(BiConsumer<Databases, String> makeStandby) {
-            SimConfig plain = SimFixture.simConfig(3, 2, Swarm.timing(1000, 1500, 375, 0, 3), "x");
+            this(makeStandby, 0);
+        }
+
+        Databases(BiConsumer<Databases, String> makeStandby, long matureMillis) {
+            SimConfig plain = SimFixture.simConfig(3, 2, Swarm.timing(1000, 1500, 375, matureMillis, 3), "x");
             spec = SimConfigs.withCheck(
                     plain.systems().get(0).with(SimConfigs.health(false, FailbackPolicy.IMMEDIATE)), true, 0);
             stage = SimFixture.stopped(SimConfig.of(1, plain.timing(), plain.servers(), ImmutableList.of(spec)));
