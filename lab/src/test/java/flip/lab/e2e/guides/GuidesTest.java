@@ -32,6 +32,7 @@ class GuidesTest {
     private static final String SHARED_ADDRESS = "10.0.0.50";
     private static final String ROUTED_ADDRESS = "192.0.2.50";
     private static final String IPV6_HOST = "[2001:db8::50]";
+    private static final String IS_READY = "su - postgres -c /etc/flip/scripts/is_ready";
 
     /**
      * The hosts share one kernel, so a reboot only restarts the services, under another boot id. The sandbox mounts a
@@ -268,6 +269,8 @@ class GuidesTest {
         first.run(
                 "systemctl stop flip; pg_ctlcluster --skip-systemctl-redirect %s main stop -m immediate; systemctl stop %s"
                         .formatted(version, database));
+        second.awaitSuccess(sql("SELECT count(*) FROM pg_stat_wal_receiver") + " | grep -x 0");
+        second.run(IS_READY);
         second.run("pg_ctlcluster " + version + " main promote");
         router.awaitSuccess(client + "'UPDATE orders SET id = 44'");
         first.run("systemctl start flip " + database);
@@ -279,12 +282,25 @@ class GuidesTest {
             second.run("systemctl start " + unit);
             router.awaitSuccess(client + "'TABLE orders' | grep 44");
         }
+        aDivergedStandbyStaysStale(version);
         guide.follow("If the primary crashes");
         awaitHealthy();
         first.awaitSuccess(sql("TABLE orders") + " | grep 44");
 
         guide.follow("Undo it");
         awaitNoOwner(SHARED_ADDRESS);
+    }
+
+    /** The stale db1 has written a log of its own, so as a standby it answers queries, but cannot follow db2. */
+    private void aDivergedStandbyStaysStale(String version) {
+        first.run("su - postgres -c 'touch %1$s/main/standby.signal'; systemctl restart postgresql@%1$s-main"
+                .formatted(version));
+        first.awaitSuccess("grep 'forked off' /var/log/postgresql/*.log");
+        first.run("pg_isready; ! " + IS_READY);
+        second.awaitSuccess("flip status --json | grep 'has not streamed'");
+
+        first.run("pg_ctlcluster " + version + " main promote");
+        second.awaitSuccess("flip status | grep 'db1 is a stale primary'");
     }
 
     @Test
