@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -63,7 +62,7 @@ public final class Health {
         for (Trouble trouble : Trouble.values()) {
             table.append(rows(trouble, words.length == 0 ? 5 : Integer.parseInt(words[0])));
         }
-        table.append(rows(measureIdle(true), measureIdle(false)));
+        table.append(Samples.rows(measureIdle(true), measureIdle(false)));
         Scale.write("health", ABOUT, table.toString());
         System.exit(0);
     }
@@ -75,18 +74,7 @@ public final class Health {
             flip = flip.and(measure(trouble, true));
             peer = peer.and(measure(trouble, false));
         }
-        return rows(flip, peer);
-    }
-
-    private static String rows(Samples flip, Samples peer) {
-        return flip.row(ratio(flip.median(), peer.median()), ratio(flip.highest(), peer.highest()))
-                + "\n"
-                + peer.row("", "")
-                + "\n";
-    }
-
-    private static String ratio(double ours, double theirs) {
-        return String.format(Locale.ROOT, "%.2f", ours / theirs);
+        return Samples.rows(flip, peer);
     }
 
     private static Samples measure(Trouble trouble, boolean isFlip) {

@@ -70,6 +70,18 @@ record Samples(String measure, String contender, String unit, List<Double> value
                 worstRatio);
     }
 
+    /** Two rows of a Markdown table, of which the first compares flip with its peer. */
+    static String rows(Samples flip, Samples peer) {
+        return flip.row(ratio(flip.median(), peer.median()), ratio(flip.highest(), peer.highest()))
+                + "\n"
+                + peer.row("", "")
+                + "\n";
+    }
+
+    private static String ratio(double ours, double theirs) {
+        return String.format(Locale.ROOT, "%.2f", ours / theirs);
+    }
+
     String medianWithUnit() {
         return number(median()) + " " + unit;
     }
