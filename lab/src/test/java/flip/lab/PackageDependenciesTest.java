@@ -37,7 +37,7 @@ class PackageDependenciesTest {
             systems.event       -> membership.protocol membership systems.catalog systems.placement systems.health
             systems.event       -> membership.witness
             systems.reconciler  -> membership.protocol membership systems.catalog systems.placement systems.health
-            systems.reconciler  -> systems.event
+            systems.reconciler  -> membership.wire systems.event
             systems.status      -> membership.protocol membership.wire membership systems.catalog systems.placement
             systems.status      -> membership.witness systems.reconciler
             systems.diagnosis   -> membership.protocol membership systems.catalog systems.placement systems.health
@@ -111,7 +111,7 @@ class PackageDependenciesTest {
             cli.agent   -> cli.common api config disk net
             cli.status  -> cli.common api config
             cli.events  -> cli.common api config
-            cli.release -> cli.common config disk driver script
+            cli.release -> cli.common api config disk driver script
             cli.help    -> cli.common config.json
             cli.debug   -> cli.common api config dump
             cli         -> cli.common cli.demo cli.doctor cli.elect cli.init cli.migrate cli.cluster

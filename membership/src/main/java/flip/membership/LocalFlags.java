@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableSet;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.OverdueGroups;
+import flip.membership.protocol.UnreleasedData;
 import java.time.Duration;
 
 /** Flags by which this server reports its own problems in each header. */
@@ -16,6 +17,7 @@ final class LocalFlags {
     private boolean dataMissing;
     private boolean outdatedSettings;
     private OverdueGroups overdueGroups = OverdueGroups.NONE;
+    private UnreleasedData unreleased = UnreleasedData.NONE;
 
     /** Moment of the last update at which no write was pending. */
     private Moment writtenAt = Moment.NEVER;
@@ -35,6 +37,14 @@ final class LocalFlags {
     /** Returns whether a write had been pending for a long time at the last update. */
     boolean isDiskFailing() {
         return periodicFlags.contains(Header.Flag.DISK);
+    }
+
+    UnreleasedData unreleased() {
+        return unreleased;
+    }
+
+    void setUnreleased(UnreleasedData data) {
+        unreleased = data;
     }
 
     OverdueGroups overdueGroups() {

@@ -10,6 +10,7 @@ import flip.membership.protocol.Moment;
 import flip.membership.protocol.OverdueGroups;
 import flip.membership.protocol.RateLimit;
 import flip.membership.protocol.ReleaseProgress;
+import flip.membership.protocol.UnreleasedData;
 import flip.membership.protocol.View;
 import java.time.Duration;
 
@@ -42,6 +43,8 @@ final class MemberIdentity {
     private ReleaseProgress releaseProgress = ReleaseProgress.NONE;
     private OverdueGroups overdueGroups = OverdueGroups.NONE;
     private AgentVersion version = AgentVersion.UNKNOWN;
+    private UnreleasedData unreleased = UnreleasedData.NONE;
+    private long unreleasedNumber = Long.MIN_VALUE;
     private boolean lackedDataInFormerView;
     private boolean silentSinceLastWill;
     private Moment reachedAt = Moment.NEVER;
@@ -116,6 +119,11 @@ final class MemberIdentity {
      */
     void update(Header header, boolean isLastWill) {
         highestEchoed = Math.max(highestEchoed, header.echo());
+        // A restarted server says this during its start sweep, in headers that rank below those from before (I30).
+        if (header.sequenceNumber() > unreleasedNumber) {
+            unreleasedNumber = header.sequenceNumber();
+            unreleased = header.unreleased();
+        }
         boolean newer = header.incarnation() > incarnation.number()
                 || (header.incarnation() == incarnation.number() && header.sequenceNumber() > latestNumber);
         if (!newer) {
@@ -217,6 +225,10 @@ final class MemberIdentity {
 
     Duration writeLatency() {
         return writeLatency;
+    }
+
+    UnreleasedData unreleased() {
+        return unreleased;
     }
 
     OverdueGroups overdueGroups() {

@@ -7,6 +7,7 @@ import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.OverdueGroups;
 import flip.membership.protocol.ReleaseProgress;
+import flip.membership.protocol.UnreleasedData;
 import java.time.Duration;
 
 /**
@@ -29,6 +30,7 @@ import java.time.Duration;
  * @param lackedDataInFormerView whether it still lacked data when it last spoke of a view before {@code epoch}
  * @param silentSinceLastWill whether its last message came from its driver, so that its agent is dead or hangs
  * @param version software that the member stated last
+ * @param unreleased what the member has last said that it may still be running, in whichever incarnation
  */
 public record MemberStatus(
         Incarnation incarnation,
@@ -46,7 +48,8 @@ public record MemberStatus(
         OverdueGroups overdueGroups,
         boolean lackedDataInFormerView,
         boolean silentSinceLastWill,
-        AgentVersion version) {
+        AgentVersion version,
+        UnreleasedData unreleased) {
     /** Stands for "has settled no epoch yet". It is lower than every epoch. */
     public static final long NOT_SETTLED = -1;
 

@@ -20,6 +20,7 @@ import flip.membership.protocol.RecoveryOrder;
 import flip.membership.protocol.ReleaseProgress;
 import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.UnreleasedData;
 import flip.membership.protocol.View;
 import flip.membership.protocol.WitnessState;
 import flip.membership.witness.Carrier;
@@ -280,6 +281,11 @@ public final class Membership {
     /** Notes whether this server lacks data that the plan gives it. The next messages say so. */
     public void dataMissing(boolean missing, OverdueGroups overdue) {
         messageBuilder.flags().dataMissing(missing, overdue);
+    }
+
+    /** Notes what the other servers must not take over from this one. The next messages say so. */
+    public void setUnreleased(UnreleasedData data) {
+        messageBuilder.flags().setUnreleased(data);
     }
 
     /** Notes whether data are held with former settings. The next messages say so. */

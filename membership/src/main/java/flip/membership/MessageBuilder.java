@@ -9,6 +9,7 @@ import flip.membership.protocol.OverdueGroups;
 import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.ReleaseProgress;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.UnreleasedData;
 import flip.membership.protocol.View;
 import flip.membership.witness.CastingVote;
 import java.time.Duration;
@@ -69,7 +70,8 @@ final class MessageBuilder {
                         self.writeLatency().estimate(now),
                         active ? local.releaseProgress() : ReleaseProgress.NONE,
                         flags.overdueGroups(),
-                        self.version()),
+                        self.version(),
+                        flags.unreleased()),
                 body);
     }
 
@@ -104,7 +106,8 @@ final class MessageBuilder {
                         Duration.ZERO,
                         ReleaseProgress.NONE,
                         OverdueGroups.NONE,
-                        self.version()),
+                        self.version(),
+                        UnreleasedData.NONE),
                 will);
     }
 

@@ -329,7 +329,8 @@ final class MessageReceiver {
                             memberIdentity.overdueGroups(),
                             memberIdentity.lackedDataInFormerView(),
                             memberIdentity.isSilentSinceLastWill(),
-                            memberIdentity.version()));
+                            memberIdentity.version(),
+                            memberIdentity.unreleased()));
         }
         return members.build();
     }

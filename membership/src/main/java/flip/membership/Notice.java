@@ -308,6 +308,7 @@ public sealed interface Notice {
         DATUM_FAILED,
         DATUM_LOST,
         DATUM_MISPLACED,
+        STOP_CONFIRMED,
         DISK_SLOW,
         FENCE_ENDED,
         FENCE_TIMED_OUT,

@@ -245,7 +245,7 @@ final class Prober {
      */
     private boolean isAwaited(ServerId id) {
         View known = self.knownView();
-        return known.isFormed() ? known.isUp(id) : self.isVoter() && isVoter(id);
+        return known.isFormed() ? known.isUp(id) || awaited.contains(id) : self.isVoter() && isVoter(id);
     }
 
     private void pingThroughRelays(Moment now, Member target, Effects effects) {

@@ -18,6 +18,7 @@ import flip.membership.protocol.Round;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.Timing;
+import flip.membership.protocol.UnreleasedData;
 import flip.membership.protocol.View;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -212,7 +213,8 @@ final class LoneVoter {
                 Duration.ZERO,
                 ReleaseProgress.NONE,
                 OverdueGroups.NONE,
-                AgentVersion.UNKNOWN);
+                AgentVersion.UNKNOWN,
+                UnreleasedData.NONE);
     }
 
     /** Carries out the effects. Writes and messages to itself take no time. */

@@ -10,6 +10,7 @@ import flip.membership.protocol.Moment;
 import flip.membership.protocol.OverdueGroups;
 import flip.membership.protocol.ReleaseProgress;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.UnreleasedData;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -37,7 +38,8 @@ class MemberIdentityTest {
                 Duration.ZERO,
                 ReleaseProgress.NONE,
                 OverdueGroups.NONE,
-                AgentVersion.UNKNOWN);
+                AgentVersion.UNKNOWN,
+                UnreleasedData.NONE);
     }
 
     @Test

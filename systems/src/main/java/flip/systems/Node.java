@@ -5,6 +5,7 @@ import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.ImmutableSortedSet;
 import flip.membership.Effect;
 import flip.membership.MemberStatus;
 import flip.membership.Membership;
@@ -339,6 +340,9 @@ public final class Node {
             if (note.notice() instanceof Notice.ReportHeard heard
                     && heard.report() instanceof Message.Lingering report) {
                 reconciler.lingeringReported(now, heard.from(), report);
+            } else if (note.notice() instanceof Notice.ReportHeard heard
+                    && heard.report() instanceof Message.FailedReleases report) {
+                reconciler.failuresReported(now, heard.from(), report);
             } else {
                 world.publish(note.notice());
             }
@@ -404,7 +408,9 @@ public final class Node {
         plan(now);
         MembershipSnapshot snapshot = snapshot(now);
         reconciler.setAwaitsGateway(!snapshot.isLeased(now) && membership.awaitsGateway(now));
-        for (Action action : reconciler.reconcile(now, snapshot)) {
+        List<Action> actions = reconciler.reconcile(now, snapshot);
+        membership.setUnreleased(reconciler.unreleased());
+        for (Action action : actions) {
             if (action instanceof Action.Start start) {
                 start(now, start.run(), snapshot, world);
             } else if (action instanceof Action.Cancel cancel) {
@@ -426,11 +432,13 @@ public final class Node {
                 effects.addAll(membership.requestExclusions(now, exclude.exclusions(), exclude.conditions()));
             } else if (action instanceof Action.Await await) {
                 effects.addAll(membership.awaits(now, await.servers()));
-            } else if (action instanceof Action.ReportLingering told) {
+            } else if (action instanceof Action.Report told) {
                 // These are sent before the queued effects. A report may take several messages, and if the header of
                 // the first already announced the release, the successor could acquire an address before it knows where
                 // to pass its old connections.
                 membership.report(now, told.to(), told.report()).forEach(it -> interpret(now, it, world));
+            } else if (action instanceof Action.ForgetStarted forget) {
+                world.forgetStarted(forget.name());
             } else if (action instanceof Action.Pass pass) {
                 world.pass(pass.passing());
             } else if (action instanceof Action.Defend defend) {
@@ -579,6 +587,16 @@ public final class Node {
     /** Returns whether this server holds data, or may hold some. */
     public boolean isAnythingHeld() {
         return reconciler.isAnythingHeld();
+    }
+
+    /** Returns whether this server keeps the others from taking over data that it has not managed to release. */
+    public boolean blocksTakeover() {
+        return !reconciler.unreleased().isEmpty();
+    }
+
+    /** Returns the data for which {@link Event.StopConfirmed} would count, because their {@code down} script fails. */
+    public ImmutableSortedSet<DatumName> failingScripts() {
+        return reconciler.failingScripts();
     }
 
     /** Returns whether this server lacks data that the plan gives it. */

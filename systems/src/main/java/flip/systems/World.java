@@ -5,6 +5,7 @@ import flip.membership.protocol.Message;
 import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.ServerId;
 import flip.membership.witness.WitnessRequest;
+import flip.systems.catalog.DatumName;
 import flip.systems.event.LastWillMessages;
 import flip.systems.event.Passing;
 import flip.systems.event.Run;
@@ -54,6 +55,11 @@ public interface World {
      * follows, because the address is acquired whether or not this works.
      */
     default void pass(Passing passing) {}
+
+    /**
+     * Forgets that the {@code alive} script of a datum has run, so that no later {@code Event.LeftRunning} names it.
+     */
+    default void forgetStarted(DatumName name) {}
 
     /** Runs the hook {@code notify}. No event follows, so a world without programs may do nothing. */
     default void stateChanged(StateChange change) {}

@@ -17,6 +17,7 @@ import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.Timing;
+import flip.membership.protocol.UnreleasedData;
 import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DataGroup;
@@ -303,7 +304,8 @@ public final class Given {
                 OverdueGroups.NONE,
                 false,
                 false,
-                AgentVersion.UNKNOWN);
+                AgentVersion.UNKNOWN,
+                UnreleasedData.NONE);
     }
 
     public static SystemSpec withSteps(SystemSpec it, ResourceAgent... steps) {

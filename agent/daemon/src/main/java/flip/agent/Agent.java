@@ -306,13 +306,14 @@ final class Agent {
             try (RunningNode running = new RunningNode(settings, file, group, clock, nodeServices)) {
                 adminService.attach(running, nodeServices.drivers()::reports);
                 commandExecutor.configReconciler().nodeStarted();
+                agentShutdown.setBlockSource(running.loop()::blocksTakeover);
                 agentShutdown.attach(running::submit, running.loop()::isStopWaiting);
                 if (admin.isEmpty()) {
                     elections.listen(settings.elections(), settings.dataDir());
                     admin = Optional.of(AdminServer.bind(adminSockets(), adminService, this::tokens));
                     http = settings.http().map(it -> HttpListener.start(it, settings.dataDir(), adminService));
                     systemd.linkSocket(admin.get().socket());
-                    systemd.ready(group, adminService::status);
+                    systemd.ready(group, adminService::status, agentShutdown::extension);
                     alertHook.start();
                 }
                 log.info(

@@ -2,6 +2,7 @@ package flip.agent;
 
 import com.google.common.collect.Comparators;
 import flip.agent.api.EventCode;
+import flip.agent.os.HostBoot;
 import flip.agent.os.Threads;
 import flip.agent.telemetry.Events;
 import flip.membership.protocol.ServerId;
@@ -11,6 +12,7 @@ import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.event.Event;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -36,6 +38,9 @@ final class AgentShutdown {
     /** Signals within this time count as one request, because a process and its group may both get one. */
     private static final Duration SIGNAL_DEBOUNCE = Duration.ofSeconds(1);
 
+    /** Time between two checks whether a stop that has outlasted its limit is still blocked. */
+    private static final Duration BLOCKED_POLL_PERIOD = Duration.ofSeconds(2);
+
     static final String STILL_HELD = "addresses or jobs may still be held here; run `flip release`";
 
     private final ServerId self;
@@ -52,6 +57,8 @@ final class AgentShutdown {
 
     private Consumer<Event> node = event -> {};
     private BooleanSupplier isNodeWaiting = () -> false;
+    private volatile BooleanSupplier blocksTakeover = () -> false;
+    private final BlockedStop blockedStop = new BlockedStop(HostBoot::isShuttingDown);
     private Duration limit;
     private Duration notifyTimeout = Duration.ZERO;
     private boolean isRequested;
@@ -89,6 +96,16 @@ final class AgentShutdown {
 
     synchronized Duration limit() {
         return limit;
+    }
+
+    /** Sets the source of {@link flip.systems.Node#blocksTakeover}, which lets a stop outlast its time limit. */
+    void setBlockSource(BooleanSupplier source) {
+        blocksTakeover = source;
+    }
+
+    /** Returns how much longer the service manager must wait from now on; empty unless a stop is blocked. */
+    synchronized Optional<Duration> extension() {
+        return isRequested && blocksTakeover.getAsBoolean() ? Optional.of(limit.plus(SLACK)) : Optional.empty();
     }
 
     /** Completed when the agent must end at once: after the time limit, or a second request. */
@@ -137,7 +154,7 @@ final class AgentShutdown {
         isRequested = true;
         requestedAtNanos = nanoTime.getAsLong();
         // The time limit is set first, so the process ends whatever goes wrong after this.
-        schedule(limit.toMillis(), this::onTimeout);
+        schedule(limit.toMillis(), () -> onTimeout(true));
         notifyNode();
     }
 
@@ -177,10 +194,32 @@ final class AgentShutdown {
         }
     }
 
-    private void onTimeout() {
+    private void onTimeout(boolean isFirst) {
+        switch (blockedStop.decide(overdue(), blocksTakeover.getAsBoolean())) {
+            case WAIT -> {
+                schedule(BLOCKED_POLL_PERIOD.toMillis(), () -> onTimeout(false));
+                if (isFirst) {
+                    Events.of(EventCode.AGENT_STOPPING)
+                            .publish(
+                                    "a `down` script keeps failing, so the agent goes on trying, and no other server takes over meanwhile. `flip status` shows the way out, and a second signal ends the agent at the risk of two owners");
+                }
+            }
+            case RESUME -> schedule(limit().toMillis(), () -> onTimeout(false));
+            case GIVE_UP -> giveUp();
+        }
+    }
+
+    private synchronized Duration overdue() {
+        return Duration.ofNanos(nanoTime.getAsLong() - requestedAtNanos).minus(limit);
+    }
+
+    private void giveUp() {
         try {
             Events.of(EventCode.AGENT_FAILED)
-                    .publish("the handover did not finish within {} s: {}", limit().toSeconds(), STILL_HELD);
+                    .publish(
+                            "the handover did not finish within {} s: {}",
+                            limit().plus(overdue()).toSeconds(),
+                            STILL_HELD);
         } finally {
             forcedExit.complete(true); // Last, because the log ends with the process.
         }

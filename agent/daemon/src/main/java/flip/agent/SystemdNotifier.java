@@ -91,20 +91,23 @@ final class SystemdNotifier {
      *
      * @param nodeLoop event loop of the node
      * @param status throws an {@link AgentUnavailableException} between two nodes
+     * @param extension the time that a stop needs from now on, if it may outlast {@code TimeoutStopSec}
      */
-    void ready(ScheduledExecutorService nodeLoop, Supplier<StatusReport> status) {
+    void ready(
+            ScheduledExecutorService nodeLoop, Supplier<StatusReport> status, Supplier<Optional<Duration>> extension) {
         if (socket.isPresent()) {
             sender.execute(() -> send("READY=1"));
             Future<?> _ = nodeLoop.scheduleWithFixedDelay(
-                    () -> queueHeartbeat(status), 0, period.toMillis(), TimeUnit.MILLISECONDS);
+                    () -> queueHeartbeat(status, extension), 0, period.toMillis(), TimeUnit.MILLISECONDS);
         }
     }
 
-    private void queueHeartbeat(Supplier<StatusReport> status) {
+    private void queueHeartbeat(Supplier<StatusReport> status, Supplier<Optional<Duration>> extension) {
         if (isHeartbeatQueued.compareAndSet(false, true)) {
             sender.execute(() -> {
                 isHeartbeatQueued.set(false);
                 send("WATCHDOG=1");
+                extension.get().ifPresent(it -> send("EXTEND_TIMEOUT_USEC=" + TimeUnit.MICROSECONDS.convert(it)));
                 sendStatus(status);
             });
         }

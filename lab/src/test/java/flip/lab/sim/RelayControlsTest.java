@@ -43,7 +43,8 @@ class RelayControlsTest {
                                 said.generation(), said.epoch(), said.settled(),
                                 said.configVersion(),
                                 said.wants(), said.leased(), said.flags(),
-                                said.writeLatency(), said.releaseProgress(), said.overdueGroups(), said.version());
+                                said.writeLatency(), said.releaseProgress(), said.overdueGroups(), said.version(),
+                                said.unreleased());
                             Message.Ack ack =
                                 new Message.Ack(ping, ((Message.Ack) last.body()).grant());
                             ServerId asker = message.header().sender();

@@ -20,6 +20,19 @@ public record Fence(String system, ServerId server, Incarnation incarnation) imp
         return new Fence("", server, incarnation);
     }
 
+    /**
+     * Makes the report that this fence has succeeded, because the fence itself is also reported after a timeout. It has
+     * the form of a fence of incarnation 0, which is never voted down, so version 2.0 passes it on without acting on
+     * it.
+     */
+    public Fence success() {
+        return new Fence(system, server, new Incarnation(incarnation.identity() + incarnation.number(), 0));
+    }
+
+    public boolean isOfSuccess() {
+        return incarnation.number() == 0;
+    }
+
     public boolean isOfGuards() {
         return system.isEmpty();
     }

@@ -26,6 +26,7 @@ import java.time.Duration;
  * @param releaseProgress which groups the sender has already released for an epoch that it has not settled yet
  * @param overdueGroups what the server should hold, and has lacked for some time
  * @param version software of the sender
+ * @param unreleased what the sender may still be running, and the others must not take over
  */
 public record Header(
         ServerId sender,
@@ -44,7 +45,8 @@ public record Header(
         Duration writeLatency,
         ReleaseProgress releaseProgress,
         OverdueGroups overdueGroups,
-        AgentVersion version) {
+        AgentVersion version,
+        UnreleasedData unreleased) {
     /**
      * Fact that a server states about itself: a problem, or its part in the casting vote. A later version may add more.
      */
@@ -111,6 +113,7 @@ public record Header(
                 Duration.ZERO,
                 ReleaseProgress.NONE,
                 OverdueGroups.NONE,
-                AgentVersion.UNKNOWN);
+                AgentVersion.UNKNOWN,
+                UnreleasedData.NONE);
     }
 }

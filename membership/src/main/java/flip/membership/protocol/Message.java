@@ -297,6 +297,26 @@ public record Message(Header header, Body body) {
         public static final int MAX_NEXT_HOP_BYTES = 45;
     }
 
+    /**
+     * Tells why the sender cannot release some of its {@link Header#unreleased} data. Each report replaces the last
+     * one.
+     */
+    public record FailedReleases(ImmutableList<FailedDown> entries) implements Report {
+        /** Most entries. The status lists no more data for one kind of problem. */
+        public static final int MAX_ENTRIES = 10;
+    }
+
+    /**
+     * A {@code down} script that has failed.
+     *
+     * @param reason is cut to {@link HealthCondition#MAX_REASON_BYTES}
+     */
+    public record FailedDown(String system, String datum, String reason) {
+        public FailedDown {
+            reason = HealthCondition.truncate(reason, HealthCondition.MAX_REASON_BYTES);
+        }
+    }
+
     // Recovery by an operator (docs/internals/lifecycle.md).
 
     /**

@@ -10,7 +10,7 @@ import com.google.common.collect.ImmutableSortedSet;
  * @param health condition of each system for which the server is not fit, is not ready, or has a role
  * @param failed systems in which so many groups have failed on this server that it is given none of their groups
  * @param fenced fences that have succeeded or timed out, so that nobody waits for them any more, and the reports of
- *     {@link Fence#ofGuards}
+ *     {@link Fence#ofGuards} and {@link Fence#success}
  */
 public record ServerConditions(
         ImmutableSortedMap<String, HealthCondition> health,

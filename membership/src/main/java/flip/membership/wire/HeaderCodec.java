@@ -3,6 +3,7 @@ package flip.membership.wire;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableRangeSet;
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Range;
 import com.google.common.collect.Sets;
 import flip.membership.protocol.AgentVersion;
@@ -10,13 +11,23 @@ import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.OverdueGroups;
 import flip.membership.protocol.ReleaseProgress;
+import flip.membership.protocol.UnreleasedData;
 import java.util.Arrays;
+import java.util.function.Function;
 
 /** Writes and reads a header as bytes. */
 final class HeaderCodec {
     private static final int WANTS_OUT = 1;
     private static final int LEASED = 2;
     private static final int HAS_OVERDUE_GROUPS = 1 << 12;
+    private static final int HAS_UNRELEASED_DATA = 1 << 18;
+
+    private static final WireList<Integer> DIGESTS = new WireList<>(
+            "digests of unreleased data",
+            UnreleasedData.MAX_DIGESTS,
+            1,
+            (out, digest) -> out.number(digest),
+            in -> in.count(UnreleasedData.MAX_DIGEST, 0, "the digest of unreleased data"));
 
     private HeaderCodec() {}
 
@@ -26,6 +37,7 @@ final class HeaderCodec {
         out.number((header.wants() == Header.Wants.OUT ? WANTS_OUT : 0)
                 | (header.leased() ? LEASED : 0)
                 | (hasOverdue ? HAS_OVERDUE_GROUPS : 0)
+                | (header.unreleased().isEmpty() ? 0 : HAS_UNRELEASED_DATA)
                 | bits(header.flags()));
         out.id(header.sender());
         out.fixed(header.identity());
@@ -44,6 +56,9 @@ final class HeaderCodec {
         }
         out.number(header.version().level());
         out.text(header.version().name(), AgentVersion.MAX_NAME_BYTES);
+        if (!header.unreleased().isEmpty()) {
+            DIGESTS.write(out, header.unreleased().digests());
+        }
         message.part(out);
     }
 
@@ -68,7 +83,10 @@ final class HeaderCodec {
                 readProgress(in),
                 (bits & HAS_OVERDUE_GROUPS) != 0 ? readOverdue(in) : OverdueGroups.NONE,
                 new AgentVersion(
-                        in.number("a protocol level"), in.text("a version of flip", AgentVersion.MAX_NAME_BYTES)));
+                        in.number("a protocol level"), in.text("a version of flip", AgentVersion.MAX_NAME_BYTES)),
+                (bits & HAS_UNRELEASED_DATA) != 0
+                        ? new UnreleasedData(ImmutableSortedSet.copyOf(DIGESTS.readSorted(in, Function.identity())))
+                        : UnreleasedData.NONE);
     }
 
     /** Writes each range as its distance from the one before, and its length. */

@@ -45,6 +45,7 @@ final class MessageCodec {
     private static final int WITNESS_TESTED = 28;
     private static final int LINGERING = 29;
     private static final int ROUTER_REPORT = 30;
+    private static final int FAILED_RELEASES = 31;
 
     /** The index in this list is what is written. */
     private static final ImmutableList<Message.PingResult.Verdict> VERDICTS =
@@ -92,6 +93,18 @@ final class MessageCodec {
                     readName(in),
                     in.octet("the index of a check"),
                     in.text("a check's reason", HealthCondition.MAX_REASON_BYTES)));
+
+    private static final WireList<Message.FailedDown> FAILED_DOWNS = new WireList<>(
+            "failed releases",
+            Message.FailedReleases.MAX_ENTRIES,
+            3,
+            (out, down) -> {
+                out.text(down.system(), ViewCodec.MAX_NAME_LENGTH);
+                out.text(down.datum(), ViewCodec.MAX_NAME_LENGTH);
+                out.text(down.reason(), HealthCondition.MAX_REASON_BYTES);
+            },
+            in -> new Message.FailedDown(
+                    readName(in), readName(in), in.text("the error of a script", HealthCondition.MAX_REASON_BYTES)));
 
     /** Longest key in bytes. No configuration file is longer. */
     private static final int MAX_KEY_LENGTH = 4 * 1024 * 1024;
@@ -164,6 +177,7 @@ final class MessageCodec {
             case Message.Acquired _ -> ACQUIRED;
             case Message.WitnessTested _ -> WITNESS_TESTED;
             case Message.Lingering _ -> LINGERING;
+            case Message.FailedReleases _ -> FAILED_RELEASES;
             case Message.Unknown unknown -> unknown.kind();
         };
     }
@@ -264,6 +278,8 @@ final class MessageCodec {
         } else if (report instanceof Message.Lingering lingering) {
             out.text(lingering.system(), ViewCodec.MAX_NAME_LENGTH);
             LINGERING_ADDRESSES.write(out, lingering.addresses());
+        } else if (report instanceof Message.FailedReleases failed) {
+            FAILED_DOWNS.write(out, failed.entries());
         }
     }
 
@@ -310,6 +326,7 @@ final class MessageCodec {
             case LAST_SERVED -> new Message.LastServed(readName(in), in.duration("the time since the last good try"));
             case ACQUIRED -> new Message.Acquired(readName(in), readName(in), in.duration("a gap"));
             case LINGERING -> new Message.Lingering(readName(in), LINGERING_ADDRESSES.read(in));
+            case FAILED_RELEASES -> new Message.FailedReleases(FAILED_DOWNS.read(in));
             case WITNESS_TESTED ->
                 new Message.WitnessTested(in.number("the generation of a test"), in.id("the winner of a test"));
             case LAST_WILL -> new Message.LastWill();

@@ -29,6 +29,7 @@ import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.ServerStates;
 import flip.membership.protocol.ServiceRole;
+import flip.membership.protocol.UnreleasedData;
 import flip.membership.protocol.View;
 import flip.membership.protocol.ViewExtensions;
 import flip.membership.protocol.Vote;
@@ -75,6 +76,7 @@ final class RandomMessages {
             () -> new Message.Acquired("ip", "group", Duration.ofMillis(random().nextInt(9000))),
             () -> new Message.Lingering(
                     "ip", ImmutableList.of(new Message.LingeringAddress("10.0.0.50", "fd00::1", number()))),
+            () -> new Message.FailedReleases(ImmutableList.of(new Message.FailedDown("worker", "billing", text(40)))),
             () -> new Message.Contacts(text(40)),
             () -> new Message.ValidationRequest(random().nextLong(), "{}"),
             () -> new Message.ValidationResult(
@@ -221,7 +223,10 @@ final class RandomMessages {
                 random.nextBoolean()
                         ? OverdueGroups.NONE
                         : new OverdueGroups(number(), ImmutableList.of(random.nextInt(4096), 0)),
-                new AgentVersion(number(), text(9)));
+                new AgentVersion(number(), text(9)),
+                random.nextBoolean()
+                        ? UnreleasedData.NONE
+                        : new UnreleasedData(ImmutableSortedSet.of(0, random.nextInt(UnreleasedData.MAX_DIGEST))));
     }
 
     private ServerState serverState() {

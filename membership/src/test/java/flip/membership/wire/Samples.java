@@ -1,5 +1,6 @@
 package flip.membership.wire;
 
+import com.google.common.collect.ContiguousSet;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableRangeSet;
@@ -35,6 +36,7 @@ import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.ServerStates;
 import flip.membership.protocol.ServiceRole;
+import flip.membership.protocol.UnreleasedData;
 import flip.membership.protocol.View;
 import flip.membership.protocol.ViewExtensions;
 import flip.membership.protocol.Vote;
@@ -66,6 +68,10 @@ public final class Samples {
     }
 
     private static Header header(ImmutableSet<Header.Flag> flags) {
+        return header(flags, UnreleasedData.NONE);
+    }
+
+    private static Header header(ImmutableSet<Header.Flag> flags, UnreleasedData unreleased) {
         return new Header(
                 FLIP,
                 0x0102030405060708L,
@@ -83,7 +89,8 @@ public final class Samples {
                 Duration.ZERO,
                 ReleaseProgress.NONE,
                 OverdueGroups.NONE,
-                new AgentVersion(1, "1.2.3"));
+                new AgentVersion(1, "1.2.3"),
+                unreleased);
     }
 
     /** Message with the longest numbers. */
@@ -105,7 +112,9 @@ public final class Samples {
                 Duration.ZERO,
                 ReleaseProgress.NONE,
                 OverdueGroups.NONE,
-                new AgentVersion(Message.MAX_NUMBER, "9".repeat(AgentVersion.MAX_NAME_BYTES)));
+                new AgentVersion(Message.MAX_NUMBER, "9".repeat(AgentVersion.MAX_NAME_BYTES)),
+                new UnreleasedData(ContiguousSet.closed(
+                        UnreleasedData.MAX_DIGEST - UnreleasedData.MAX_DIGESTS + 1, UnreleasedData.MAX_DIGEST)));
     }
 
     public static View view() {
@@ -217,6 +226,14 @@ public final class Samples {
         all.put("relay", new Message(header(), new Message.Relay(FLIP2, ping)));
         Message ack = new Message(header(), new Message.Ack(5, LeaseGrant.NONE));
         all.put("relay-of-an-ack", new Message(header(), new Message.Relay(FLIP2, ack)));
+        all.put(
+                "failed-releases",
+                new Message(
+                        header(
+                                ImmutableSet.of(),
+                                new UnreleasedData(ImmutableSortedSet.of(7, UnreleasedData.MAX_DIGEST))),
+                        new Message.FailedReleases(
+                                ImmutableList.of(new Message.FailedDown("worker", "billing", "exit code 1")))));
         all.put("ping-with-all-marks", new Message(markedHeader(), new Message.Ping()));
         all.put("chosen-with-conditions", new Message(header(), new Message.Chosen(viewWithConditions())));
         all.put("promised-with-all-reasons", new Message(header(), promisedWithAllReasons()));
@@ -251,7 +268,8 @@ public final class Samples {
                 new ReleaseProgress(
                         9, ImmutableRangeSet.unionOf(List.of(Range.closedOpen(1, 3), Range.closedOpen(200, 201)))),
                 new OverdueGroups(10, ImmutableList.of(0, 300)),
-                new AgentVersion(1, "1.2.3"));
+                new AgentVersion(1, "1.2.3"),
+                UnreleasedData.NONE);
     }
 
     private static View viewWithConditions() {

@@ -128,7 +128,12 @@ public record SystemSpec(
      * its data, or because all servers have them.
      */
     public Duration ownGuard() {
-        return policy == NoQuorumPolicy.STOP && kind != Kind.REPLICATE ? guard.time() : Duration.ZERO;
+        return hasOneOwner() ? guard.time() : Duration.ZERO;
+    }
+
+    /** Returns whether flip promises that no datum of this system is ever on two servers (I3). */
+    public boolean hasOneOwner() {
+        return policy == NoQuorumPolicy.STOP && kind != Kind.REPLICATE;
     }
 
     /** The time from the end of a lease until another server may acquire data of this system. */

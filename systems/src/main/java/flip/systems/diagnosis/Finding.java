@@ -114,6 +114,13 @@ public record Finding(
         /** What the server reports about itself. */
         record Health(HealthCondition condition) implements Detail {}
 
+        /**
+         * The error of a {@code down} script.
+         *
+         * @param holders the other servers that hold the datum all the same
+         */
+        record FailedDown(String reason, ImmutableList<ServerId> holders) implements Detail {}
+
         /** The drain, move or pause that the finding is about. */
         record Ordered(Order order) implements Detail {}
 

@@ -34,6 +34,8 @@ public enum ProblemCode {
     DISK_SLOW(Severity.ERROR),
 
     // Data.
+    TWO_OWNERS(Severity.CRITICAL),
+    RELEASE_FAILED(Severity.CRITICAL),
     NO_ELIGIBLE_SERVER(Severity.CRITICAL),
     OUTAGE(Severity.CRITICAL),
     OWNER_UNFIT(Severity.CRITICAL),

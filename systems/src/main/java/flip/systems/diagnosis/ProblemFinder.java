@@ -22,6 +22,7 @@ import flip.systems.diagnosis.Finding.Detail;
 import flip.systems.health.HostFacts;
 import flip.systems.placement.Obstacles;
 import flip.systems.placement.Primaries;
+import flip.systems.reconciler.BlockingRelease;
 import flip.systems.status.NodeStatus;
 import flip.systems.status.NodeStatus.AgreedState;
 import flip.systems.status.NodeStatus.GroupStatus;
@@ -82,6 +83,7 @@ final class ProblemFinder {
         for (SystemSpec spec : facts.systems()) {
             Obstacles.conditions(spec, view).forEach((server, health) -> addHealth(server, spec.name(), health));
         }
+        status.blockingReleases().forEach(this::addBlockingRelease);
         view.conditions().forEach(this::addConditions);
         facts.systems().forEach(this::addPrimaries);
         view.exclusions().forEach(this::addExclusion);
@@ -306,6 +308,21 @@ final class ProblemFinder {
             return Cause.GUARD;
         }
         return withSteps(system).isPresent() ? Cause.PARTIAL_ACQUIRE : Cause.ACQUIRE;
+    }
+
+    private void addBlockingRelease(BlockingRelease failed) {
+        ImmutableList<ServerId> holders = Stream.ofNullable(
+                        status.systems().get(failed.name().system()))
+                .flatMap(system -> system.groups().values().stream())
+                .filter(group -> group.data().containsKey(failed.name().datum()))
+                .flatMap(group -> group.holders().stream().filter(group.owners()::contains))
+                // Of another server that lacks some data, it is only a guess which ones it has.
+                .filter(it -> !it.equals(failed.server()) && (it.equals(self) || !isLacking(it)))
+                .collect(ImmutableList.toImmutableList());
+        findings.add(
+                Finding.of(holders.isEmpty() ? ProblemCode.RELEASE_FAILED : ProblemCode.TWO_OWNERS, failed.server())
+                        .about(failed.name())
+                        .with(new Detail.FailedDown(failed.reason(), holders)));
     }
 
     private void addPrimaries(SystemSpec spec) {

@@ -40,6 +40,8 @@ final class RootCauses {
         NO_TOOL,
         /** A datum has failed on a server. */
         FAILED,
+        /** Some server cannot release a datum. */
+        UNRELEASED,
         /** A system has a stale primary. */
         STALE
     }
@@ -143,6 +145,10 @@ final class RootCauses {
                         .map(it -> new Condition(Kind.NO_TOOL, server, it))
                         .toList();
             case SCRIPT_FAILED -> List.of(new Condition(Kind.FAILED, server, datum(finding)));
+            case RELEASE_FAILED, TWO_OWNERS ->
+                List.of(
+                        new Condition(Kind.UNRELEASED, "", datum(finding)),
+                        new Condition(Kind.FAILED, server, datum(finding)));
             case STALE_PRIMARY -> List.of(new Condition(Kind.STALE, "", system));
             default -> List.of();
         };
@@ -169,7 +175,14 @@ final class RootCauses {
             case SERVER_SUSPECTED -> List.of(cutOff, hindered);
             case SERVER_BEHIND, NO_LEASE -> List.of(cutOff, hindered, noQuorum);
             case OUTAGE, NOT_HELD ->
-                List.of(cutOff, noQuorum, Condition.ofServer(Kind.ABSENT, server), hindered, noTool, failed);
+                List.of(
+                        cutOff,
+                        noQuorum,
+                        Condition.ofServer(Kind.ABSENT, server),
+                        hindered,
+                        new Condition(Kind.UNRELEASED, "", datum(finding)),
+                        noTool,
+                        failed);
             case OWNER_UNFIT -> List.of(new Condition(Kind.UNFIT, server, system));
             case NO_ANSWER ->
                 finding.cause() == Cause.NO_ROUTE ? List.of(new Condition(Kind.UNFIT, server, system)) : List.of();
@@ -177,7 +190,8 @@ final class RootCauses {
             case NO_ELIGIBLE_SERVER ->
                 finding.cause() == Cause.NO_LEADER ? List.of() : List.of(Condition.anyServerIsUnfit(system));
             case UNFIT -> finding.cause() == Cause.DRIVER_FAILED ? List.of(noTool, reason) : List.of(reason);
-            case SCRIPT_FAILED, KERNEL_LEASE_MISSING -> List.of(noTool);
+            case SCRIPT_FAILED -> List.of(noTool, failed);
+            case KERNEL_LEASE_MISSING -> List.of(noTool);
             case MULTIPLE_PRIMARIES -> List.of(new Condition(Kind.STALE, "", system));
             case EXCLUDED -> List.of(noTool, failed);
             default -> List.of();

@@ -8,6 +8,7 @@ import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerId;
 import flip.membership.witness.WitnessAnswer;
+import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Step;
 import flip.systems.health.LinkProbe;
 import flip.systems.health.Routing;
@@ -179,6 +180,15 @@ public sealed interface Event {
 
     /** An operator states that these voters are lost for good. The new epochs are higher than {@code above}. */
     record Recover(ImmutableSortedSet<ServerId> lost, long above) implements Event {}
+
+    /**
+     * An earlier agent has run the {@code alive} script of these data since the host booted, and no {@code down} has
+     * succeeded since. If there are any, this is the first event of a node.
+     */
+    record LeftRunning(ImmutableSortedSet<DatumName> names) implements Event {}
+
+    /** An operator has made sure that these data have stopped on this server, although their {@code down} fails. */
+    record StopConfirmed(ImmutableSortedSet<DatumName> names) implements Event {}
 
     /** An operator wants this server to hand everything over, and to leave. */
     record Leave() implements Event {}

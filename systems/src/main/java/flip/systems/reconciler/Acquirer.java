@@ -1,7 +1,9 @@
 package flip.systems.reconciler;
 
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Sets;
 import flip.membership.MemberStatus;
 import flip.membership.Notice;
 import flip.membership.protocol.Moment;
@@ -47,11 +49,12 @@ import java.util.stream.Stream;
  *       {@code "no_quorum_policy": "freeze"} gives up this wait, after its {@code handover_timeout}.
  * </ul>
  *
- * <p>A group may also have to wait for its system's own guard ({@link Guards}), a fence, a role check or the lock of an
- * election, and for its turn, because only a limited number of runs can be under way at once. The lease can expire
- * during such a wait, so the conditions are checked again immediately before each start. Within a group, one
- * {@code alive} follows another, apart from {@link Batches}, and all data get their first step before any gets its
- * second, so that no address waits for a slow script.
+ * <p>A group may also have to wait for its system's own guard ({@link Guards}), a server whose {@code down} has not
+ * succeeded ({@link TakeoverBlocks}), a fence, a role check or the lock of an election, and for its turn, because only
+ * a limited number of runs can be under way at once. The lease can expire during such a wait, so the conditions are
+ * checked again immediately before each start. Within a group, one {@code alive} follows another, apart from
+ * {@link Batches}, and all data get their first step before any gets its second, so that no address waits for a slow
+ * script.
  */
 final class Acquirer {
     private final ServerId self;
@@ -65,6 +68,7 @@ final class Acquirer {
     private final Fences fences;
     private final Guards guards;
     private final PausedHoldings pausedHoldings;
+    private final TakeoverBlocks blocks;
     private final HealthReporter healthReporter;
     private final List<Action> actions;
 
@@ -111,6 +115,7 @@ final class Acquirer {
             Fences fences,
             Guards guards,
             PausedHoldings pausedHoldings,
+            TakeoverBlocks blocks,
             HealthReporter healthReporter,
             List<Action> actions) {
         this.self = self;
@@ -124,6 +129,7 @@ final class Acquirer {
         this.fences = fences;
         this.guards = guards;
         this.pausedHoldings = pausedHoldings;
+        this.blocks = blocks;
         this.healthReporter = healthReporter;
         this.actions = actions;
     }
@@ -191,6 +197,7 @@ final class Acquirer {
                 snapshot,
                 active && snapshot.mayHold(now, self),
                 snapshot.members().get());
+        blocks.update(now, context.members());
         for (PlacedGroup placed : concerned) {
             if (missing.containsKey(placed.name()) && mayStart(placed, context)) {
                 ready.put(placed.name(), placed);
@@ -260,6 +267,17 @@ final class Acquirer {
                 start(placed, context);
             }
         }
+    }
+
+    /**
+     * Returns the servers that this one must keep pinging. These include a lost server that has time to release a
+     * group, because it may come back and say that it has not, and servers without a vote seldom ping each other.
+     */
+    ImmutableSet<ServerId> awaited() {
+        Stream<ServerId> guarded = guards.isAnyOpen()
+                ? missing.values().stream().flatMap(it -> guards.awaited(it).stream())
+                : Stream.empty();
+        return Stream.concat(pendingGroups.awaited().stream(), guarded).collect(ImmutableSet.toImmutableSet());
     }
 
     /** Returns whether this server held all of its groups at the last check. */
@@ -386,6 +404,10 @@ final class Acquirer {
      */
     private boolean isReleased(PlacedGroup placed, Context context) {
         ImmutableSortedSet<ServerId> awaited = releaseGate.awaited(placed, desiredState.plan(), context.members());
+        ImmutableSortedSet<ServerId> blocking = blocks.awaited(placed);
+        if (!blocking.isEmpty()) {
+            awaited = ImmutableSortedSet.copyOf(Sets.union(awaited, blocking));
+        }
         if (awaited.isEmpty()) {
             pendingGroups.find(placed.name()).ifPresent(PendingGroup::stopWaiting);
             return true;

@@ -48,8 +48,11 @@ public sealed interface Action {
      */
     record Exclude(ImmutableList<Exclusion> exclusions, ServerConditions conditions) implements Action {}
 
-    /** Tell these servers on which addresses this one lingers. */
-    record ReportLingering(ImmutableList<ServerId> to, Message.Lingering report) implements Action {}
+    /** Send a report to these servers. */
+    record Report(ImmutableList<ServerId> to, Message.Report report) implements Action {}
+
+    /** Forget that the {@code alive} script of this datum has run. */
+    record ForgetStarted(DatumName name) implements Action {}
 
     /** Pass the packets of old connections to the former owner of an address. */
     record Pass(Passing passing) implements Action {}

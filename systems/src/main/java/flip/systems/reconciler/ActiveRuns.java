@@ -154,6 +154,11 @@ final class ActiveRuns {
                 .map(run -> new Action.Hurry(run.id(), answerLimit()));
     }
 
+    boolean isAliveRunning(Holding holding) {
+        Active run = holding.isRunning() ? runs.get(holding.run()) : null;
+        return run != null && run.run().verb() == Verb.ALIVE;
+    }
+
     /** Removes a run that has ended. */
     Active ended(long id) {
         Active ended = runs.remove(id);

@@ -104,7 +104,7 @@ final class AssignmentChanges {
                                         present.fenced(),
                                         before.view().conditionsOf(server).fenced())
                                 .stream()
-                                .filter(fence -> !fence.isOfGuards())
+                                .filter(fence -> !fence.isOfGuards() && !fence.isOfSuccess())
                                 .forEach(fence -> changes.add(new Action.Publish(fenceEnded(server, fence)))));
         return changes;
     }

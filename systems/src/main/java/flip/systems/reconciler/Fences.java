@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -35,6 +36,9 @@ public final class Fences {
 
     private final Set<Fence> ended = new LinkedHashSet<>();
 
+    /** The ended fences that this server has run with success. */
+    private final Set<Fence> succeeded = new LinkedHashSet<>();
+
     /** The ended fences that have not succeeded, but timed out on this server. */
     private final Set<Fence> timedOut = new LinkedHashSet<>();
 
@@ -51,6 +55,7 @@ public final class Fences {
     void tryEnded(Moment now, Event.FenceEnded end) {
         if (end.succeeded()) {
             ended.add(end.fence());
+            succeeded.add(end.fence());
             timedOut.remove(end.fence());
         } else {
             failedAt.put(end.fence(), now);
@@ -76,6 +81,7 @@ public final class Fences {
         }
         ended.retainAll(all);
         timedOut.retainAll(all);
+        succeeded.retainAll(all);
         failedAt.keySet().retainAll(all);
         open.keySet().retainAll(all);
         open.keySet().removeAll(ended);
@@ -110,6 +116,9 @@ public final class Fences {
             if (!timedOut.contains(fence) || !guards.isOpen(spec, fence.server())) {
                 reported.add(fence);
             }
+            if (succeeded.contains(fence)) {
+                reported.add(fence.success());
+            }
         } else if (first && leased) {
             Moment failed = failedAt.get(fence);
             Moment retryAt = failed == null ? now : failed.plus(spec.retryDelay());
@@ -142,6 +151,31 @@ public final class Fences {
             }
         }
         return needed;
+    }
+
+    /** Returns whether the view has a server down, and reports that the system's fence has succeeded for it. */
+    static boolean hasSucceeded(View view, String system, ServerId server) {
+        return due(view, system, server)
+                .filter(it -> isReported(view, it.success()))
+                .isPresent();
+    }
+
+    /** Returns whether the view has a server down, and does not report yet that the system's fence for it has ended. */
+    static boolean isPending(View view, SystemSpec spec, ServerId server) {
+        return spec.supervision().fence().isPresent()
+                && due(view, spec.name(), server)
+                        .filter(it -> !isReported(view, it))
+                        .isPresent();
+    }
+
+    private static Optional<Fence> due(View view, String system, ServerId server) {
+        return view.stateOf(server)
+                .filter(it -> it.state() == ServerState.State.DOWN)
+                .map(it -> new Fence(system, server, it.incarnation()));
+    }
+
+    private static boolean isReported(View view, Fence fence) {
+        return view.conditions().values().stream().anyMatch(it -> it.fenced().contains(fence));
     }
 
     /** Returns whether data of the system may be acquired. */

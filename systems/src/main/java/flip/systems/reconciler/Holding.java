@@ -417,11 +417,24 @@ public final class Holding {
             dueAt = now;
             return RunResult.DOWN_DUE;
         }
+        released();
+        return RunResult.RELEASED;
+    }
+
+    private void released() {
+        downFailures = 0;
         if (aliveFailures == 0) {
             lastFailure = "";
         }
         state = aliveFailures == 0 ? HoldingState.DOWN : HoldingState.FAILED;
-        return RunResult.RELEASED;
+    }
+
+    /** Counts the datum as released although its {@code down} has not succeeded. */
+    void abandon() {
+        if (isAliveOrStarting() || running) {
+            throw new AssertionError(name() + " is abandoned while it is " + state);
+        }
+        released();
     }
 
     /** Consequence for the log; empty when the outcome says enough. */

@@ -162,6 +162,13 @@ public final class Holdings {
         index(holding);
     }
 
+    /** Counts a datum as released although its {@code down} has not succeeded. */
+    void abandon(Holding holding) {
+        unindex(holding);
+        holding.abandon();
+        index(holding);
+    }
+
     /** Takes the outcome of a run. */
     Holding.RunResult ended(Moment now, Holding holding, Verb verb, RunOutcome runOutcome) {
         unindex(holding);
@@ -396,20 +403,9 @@ public final class Holdings {
         return ImmutableList.copyOf(Iterables.concat(holdings.values()));
     }
 
-    /**
-     * Returns whether the {@code down} of everything that is still held has failed. The result is false if such a datum
-     * has a fence, because this server would then begin a new incarnation, which would call off the fencing while it
-     * may still hold the datum.
-     */
+    /** Returns whether the {@code down} of everything that is still held has failed. */
     boolean isEachReleaseFailing() {
-        return all().stream()
-                .filter(Holding::isHeld)
-                .allMatch(holding -> holding.downFailures() > 0
-                        && !holding.configuredDatum()
-                                .spec()
-                                .supervision()
-                                .fence()
-                                .isPresent());
+        return all().stream().filter(Holding::isHeld).allMatch(holding -> holding.downFailures() > 0);
     }
 
     /** Returns whether anything is held, or may be. */

@@ -286,7 +286,7 @@ final class LingeringAddresses {
                 .filter(it -> !it.equals(desiredState.self()) && view.isUp(it))
                 .collect(ImmutableList.toImmutableList());
         for (List<LingeringAddress> part : Lists.partition(addresses, Message.Lingering.MAX_ADDRESSES)) {
-            actions.add(new Action.ReportLingering(others, new Message.Lingering(system, ImmutableList.copyOf(part))));
+            actions.add(new Action.Report(others, new Message.Lingering(system, ImmutableList.copyOf(part))));
         }
     }
 

@@ -7,6 +7,7 @@ import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ReleaseProgress;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.UnreleasedData;
 import flip.membership.protocol.View;
 import java.util.function.Supplier;
 
@@ -60,12 +61,21 @@ public record MembershipSnapshot(
     }
 
     /** Latest statement of a member about its releases, and about being ready to take over. */
-    record Release(Incarnation incarnation, long settled, ReleaseProgress progress, boolean leased) {}
+    record Release(
+            Incarnation incarnation,
+            long settled,
+            ReleaseProgress progress,
+            boolean leased,
+            UnreleasedData unreleased) {}
 
     ImmutableList<Release> releases() {
         return members.get().values().stream()
-                .map(member ->
-                        new Release(member.incarnation(), member.settled(), member.releaseProgress(), member.leased()))
+                .map(member -> new Release(
+                        member.incarnation(),
+                        member.settled(),
+                        member.releaseProgress(),
+                        member.leased(),
+                        member.unreleased()))
                 .collect(ImmutableList.toImmutableList());
     }
 

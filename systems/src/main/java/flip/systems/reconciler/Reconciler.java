@@ -5,6 +5,7 @@ import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Iterables;
+import flip.membership.MemberStatus;
 import flip.membership.Notice;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.Message;
@@ -12,11 +13,13 @@ import flip.membership.protocol.Moment;
 import flip.membership.protocol.OverdueGroups;
 import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.UnreleasedData;
 import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.event.Event;
 import flip.systems.event.Run;
@@ -29,6 +32,7 @@ import flip.systems.placement.Plan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongPredicate;
@@ -78,6 +82,9 @@ public final class Reconciler {
     private final RunResults results;
     private final Guards guards;
     private final Fences fences;
+    private final UnreleasedScripts unreleased;
+    private final TakeoverBlocks blocks;
+    private final FailedReleaseReports failureReports;
     private final Links links = new Links();
     private final HealthReporter healthReporter;
     private final WantedExclusions wantedExclusions;
@@ -124,6 +131,9 @@ public final class Reconciler {
         wantedExclusions = new WantedExclusions(desiredState, holdings, pendingGroups);
         guards = new Guards(desiredState);
         fences = new Fences(self, guards, actions);
+        unreleased = new UnreleasedScripts(desiredState, holdings, runs, actions);
+        blocks = new TakeoverBlocks(desiredState);
+        failureReports = new FailedReleaseReports(desiredState, actions);
         states = new GroupStateTracker(desiredState, holdings, pendingGroups, healthReporter, actions);
         acquirer = new Acquirer(
                 self,
@@ -137,6 +147,7 @@ public final class Reconciler {
                 fences,
                 guards,
                 pausedHoldings,
+                blocks,
                 healthReporter,
                 actions);
         conflictResolver = new ConflictResolver(actions);
@@ -294,6 +305,7 @@ public final class Reconciler {
         if (!(runOutcome instanceof RunOutcome.Succeeded || runOutcome instanceof RunOutcome.Unleased)) {
             lastWill.failed(run.resourceAgent());
         }
+        unreleased.runEnded(run, runOutcome);
         results.runEnded(now, run, ended.position(), runOutcome);
     }
 
@@ -336,6 +348,12 @@ public final class Reconciler {
         } else if (event instanceof Event.FenceEnded end) {
             fences.tryEnded(now, end);
             trigger.change();
+        } else if (event instanceof Event.LeftRunning left) {
+            unreleased.leftRunning(left.names());
+            trigger.change();
+        } else if (event instanceof Event.StopConfirmed confirmed) {
+            unreleased.confirm(confirmed.names());
+            trigger.change();
         }
     }
 
@@ -366,6 +384,11 @@ public final class Reconciler {
     /** Takes the report of another server that is finishing connections. */
     public void lingeringReported(Moment now, ServerId from, Message.Lingering report) {
         formerOwners.reported(now, from, report);
+    }
+
+    /** Takes the report of another server whose {@code down} scripts fail. */
+    public void failuresReported(Moment now, ServerId from, Message.FailedReleases report) {
+        failureReports.received(now, from, report);
     }
 
     /** Takes the claim of a rival to a datum. */
@@ -422,10 +445,14 @@ public final class Reconciler {
         // A report of progress changes nothing that a group waits for here, so it needs no full run.
         if (trigger.isNeeded(now, snapshot) || !settlement.wakeAt().isAfter(now)) {
             reconciliations++;
+            if (unreleased.abandonConfirmed()) {
+                trigger.change();
+            }
             reconcile(now, snapshot, trigger.isFullRunNeeded(now, snapshot), trigger.begin());
             // The successor must hear where the old connections are before it hears that it may take the address.
             lingering.report(now);
-            reportReleased();
+            reportReleased(snapshot);
+            unreleased.update(now, snapshot);
             resourceAgents = ImmutableSet.<ResourceAgent>builder()
                     .addAll(holdings.resourceAgents())
                     .addAll(desiredState.plan().resourceAgents())
@@ -444,12 +471,14 @@ public final class Reconciler {
             wakeAt = Moment.earlier(wakeAt, releaser.wakeAt(now));
             wakeAt = Moment.earlier(wakeAt, fences.wakeAt());
             wakeAt = Moment.earlier(wakeAt, guards.wakeAt());
+            wakeAt = Moment.earlier(wakeAt, blocks.wakeAt(now));
             wakeAt = Moment.earlier(wakeAt, rollbacks.wakeAt());
             wakeAt = Moment.earlier(wakeAt, holdings.wakeAt(now));
             trigger.done(now, snapshot, isDone(), wakeAt, shortLease);
         }
         lingering.report(now);
         formerOwners.expire(now);
+        failureReports.send(now, unreleased.failures());
         List<Action> todo = List.copyOf(actions);
         actions.clear();
         return todo;
@@ -485,7 +514,7 @@ public final class Reconciler {
             rollbacks.retrySkipped(now);
             pausedHoldings.update(now, snapshot);
             acquirer.start(now, snapshot, isActive(snapshot));
-            actions.add(new Action.Await(pendingGroups.awaited()));
+            actions.add(new Action.Await(acquirer.awaited()));
             holdings.all().forEach(holding -> forgetOldFailure(now, holding.name()));
         } else {
             pausedHoldings.update(now, snapshot, ended);
@@ -537,9 +566,9 @@ public final class Reconciler {
      * held by then. But if only data whose {@code down} fails are left, it is enough that a view has this server down.
      * Nobody waits for those data any more, and one broken script must not keep the server from serving the rest.
      */
-    private void reportReleased() {
+    private void reportReleased(MembershipSnapshot snapshot) {
         boolean over = !leaving && desiredState.isNotUp() && holdings.isEachReleaseFailing();
-        if ((releasingAll || !swept) && ((over && !isGuardNeeded()) || !isAnythingHeld())) {
+        if ((releasingAll || !swept) && ((over && !isGuardNeeded() && !isFenceNeeded(snapshot)) || !isAnythingHeld())) {
             holdings.endIncarnation();
             swept = true;
             releasingAll = false;
@@ -557,6 +586,27 @@ public final class Reconciler {
                 && holdings.all().stream()
                         .filter(Holding::isHeld)
                         .anyMatch(it -> guards.isOpen(desiredState.spec(it.configuredDatum()), desiredState.self()));
+    }
+
+    /**
+     * A new incarnation calls off the fencing of the last one, so it must wait for the fence of whatever is still held
+     * (I16). If no other server of the system is up to run that fence, the wait would have no end, and this server
+     * could serve nothing else. It is left out if those servers will be blocked on their return (I30).
+     */
+    private boolean isFenceNeeded(MembershipSnapshot snapshot) {
+        for (Holding holding : holdings.toBeReleased()) {
+            SystemSpec spec = desiredState.spec(holding.configuredDatum());
+            if (Fences.isPending(snapshot.view(), spec, desiredState.self())
+                    && spec.servers().stream()
+                            .filter(it -> !it.equals(desiredState.self()))
+                            .anyMatch(it -> snapshot.view().isAvailable(it)
+                                    || holding.step() != Step.SCRIPTS
+                                    || TakeoverBlocks.isIgnoredBy(
+                                            snapshot.members().get().get(it)))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private boolean isDone() {
@@ -627,6 +677,7 @@ public final class Reconciler {
     public Moment wakeAt() {
         Moment wakeAt = Moment.earlier(trigger.wakeAt(), Moment.earlier(lastWill.wakeAt(), settlement.wakeAt()));
         wakeAt = Moment.earlier(wakeAt, kept.wakeAt());
+        wakeAt = Moment.earlier(wakeAt, failureReports.wakeAt());
         wakeAt = Moment.earlier(wakeAt, lingeringStop.wakeAt());
         return Moment.earlier(wakeAt, Moment.earlier(lingering.wakeAt(), formerOwners.wakeAt()));
     }
@@ -672,6 +723,22 @@ public final class Reconciler {
     /** Returns the servers, this one included, that are finishing the connections of an address that has moved. */
     public ImmutableList<FormerOwner> lingering() {
         return Stream.concat(lingering.list(), formerOwners.list()).collect(ImmutableList.toImmutableList());
+    }
+
+    /** What this server may still be running, and the others must not take over. */
+    public UnreleasedData unreleased() {
+        return unreleased.announced();
+    }
+
+    /** Returns the data whose {@code down} script has failed here, whether or not that blocks a takeover. */
+    public ImmutableSortedSet<DatumName> failingScripts() {
+        return unreleased.failing();
+    }
+
+    /** Returns the failed releases that block a takeover, on this server and on the others. */
+    public ImmutableList<BlockingRelease> blockingReleases(Moment now, Map<ServerId, MemberStatus> members) {
+        return Stream.concat(unreleased.failures().stream(), failureReports.list(now, members))
+                .collect(ImmutableList.toImmutableList());
     }
 
     public OldConnections oldConnections() {

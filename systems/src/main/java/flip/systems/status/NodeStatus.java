@@ -16,6 +16,7 @@ import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Guard;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
+import flip.systems.reconciler.BlockingRelease;
 import flip.systems.reconciler.FailedRelease;
 import flip.systems.reconciler.FormerOwner;
 import flip.systems.reconciler.HoldingState;
@@ -47,6 +48,7 @@ import java.util.Optional;
  * @param rivals other hosts that lately claimed a datum which stays here
  * @param witness empty if this generation has none
  * @param lingering servers that are finishing the connections of an address that has moved
+ * @param blockingReleases data that may still be running on a server, and that no other may take over
  */
 public record NodeStatus(
         ServerId self,
@@ -68,7 +70,8 @@ public record NodeStatus(
         ImmutableSortedMap<DatumName, String> rivals,
         Optional<WitnessStatus> witness,
         ImmutableList<FormerOwner> lingering,
-        OldConnections oldConnections) {
+        OldConnections oldConnections,
+        ImmutableList<BlockingRelease> blockingReleases) {
 
     /**
      * Returns the servers that are up, but have not reported a lease and the view of that epoch, and so may still have

@@ -16,10 +16,12 @@ import flip.membership.protocol.OverdueGroups;
 import flip.membership.protocol.ReleaseProgress;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
+import flip.membership.protocol.UnreleasedData;
 import flip.membership.protocol.View;
 import flip.membership.witness.WitnessStatus;
 import flip.systems.catalog.DatumName;
 import flip.systems.placement.PlacedGroup;
+import flip.systems.reconciler.BlockingRelease;
 import flip.systems.reconciler.FormerOwner;
 import flip.systems.reconciler.MembershipSnapshot;
 import flip.systems.reconciler.OldConnections;
@@ -166,6 +168,7 @@ public final class NodeStatusBuilder {
                 reconciler.conflictResolver().rivals(now);
         ImmutableList<FormerOwner> lingering = reconciler.lingering();
         OldConnections oldConnections = reconciler.oldConnections();
+        ImmutableList<BlockingRelease> blockingReleases = reconciler.blockingReleases(now, members);
         return () -> new NodeStatus(
                 self,
                 incarnation,
@@ -187,7 +190,8 @@ public final class NodeStatusBuilder {
                 rivals,
                 witness,
                 lingering,
-                oldConnections);
+                oldConnections,
+                blockingReleases);
     }
 
     /** A voter that answers with a new disk has no vote until a quorum lets it in. */
@@ -215,7 +219,8 @@ public final class NodeStatusBuilder {
                 OverdueGroups.NONE,
                 false,
                 false,
-                AgentVersion.UNKNOWN);
+                AgentVersion.UNKNOWN,
+                UnreleasedData.NONE);
     }
 
     private static MemberStatus seen(Map<ServerId, MemberStatus> members, ServerId server) {

@@ -13,6 +13,7 @@ import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.OverdueGroups;
 import flip.membership.protocol.ReleaseProgress;
+import flip.membership.protocol.UnreleasedData;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.event.LastWillMessages;
 import java.time.Duration;
@@ -74,7 +75,8 @@ class LastWillTrackerTest {
                 Duration.ZERO,
                 ReleaseProgress.NONE,
                 OverdueGroups.NONE,
-                AgentVersion.UNKNOWN);
+                AgentVersion.UNKNOWN,
+                UnreleasedData.NONE);
         return new Message(header, new Message.LastWill());
     }
 

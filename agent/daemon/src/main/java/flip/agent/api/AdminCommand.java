@@ -78,6 +78,13 @@ public sealed interface AdminCommand {
      */
     record Apply(String configuration, boolean force) implements AdminCommand {}
 
+    /**
+     * Tells the agent that something has stopped on its server, although its {@code down} script fails.
+     *
+     * @param data names of data or systems
+     */
+    record ConfirmStopped(List<String> data) implements AdminCommand {}
+
     /** Has the agent read its own file again. */
     record Reload() implements AdminCommand {}
 

@@ -12,6 +12,7 @@ import flip.agent.api.AdminCommand.AddData;
 import flip.agent.api.AdminCommand.AddKey;
 import flip.agent.api.AdminCommand.AddServer;
 import flip.agent.api.AdminCommand.Apply;
+import flip.agent.api.AdminCommand.ConfirmStopped;
 import flip.agent.api.AdminCommand.Disable;
 import flip.agent.api.AdminCommand.Drain;
 import flip.agent.api.AdminCommand.Drill;
@@ -79,6 +80,7 @@ public record CommandRequest(AdminCommand command, String remark, Optional<Long>
             new Syntax<>("drill", Drill.class, it -> new Drill(it.optional("system"), it.optional("datum"))),
             new Syntax<>("apply", Apply.class, it -> new Apply(it.text("configuration"), it.flag("force"))),
             new Syntax<>("reload", Reload.class, it -> new Reload()),
+            new Syntax<>("release", ConfirmStopped.class, it -> new ConfirmStopped(it.list("data"))),
             new Syntax<>(
                     "server add",
                     AddServer.class,

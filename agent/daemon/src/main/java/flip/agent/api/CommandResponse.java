@@ -53,6 +53,12 @@ public record CommandResponse(
         unserved = Objects.requireNonNullElse(unserved, List.of());
     }
 
+    /** Answer of a command that changes nothing in the agreed document. */
+    public static CommandResponse ofMessage(String outcome, long revision, String message) {
+        return new CommandResponse(
+                outcome, revision, message, "", List.of(), List.of(), List.of(), List.of(), List.of(), true, "");
+    }
+
     /** Answer of a dry run that would move these data, and leave the configuration as it is. */
     public static CommandResponse previewOfMoves(
             long revision, String message, List<Moved> moves, List<String> warnings) {

@@ -141,6 +141,11 @@ public enum EventCode {
             "An address or job is acquired although a server has not released it.",
             "system group"),
     DATUM_CONTESTED(Topic.DATA, Severity.WARNING, "Another host claims an address.", "system datum"),
+    STOP_CONFIRMED(
+            Topic.DATA,
+            Severity.WARNING,
+            "An operator has confirmed that an address or job has stopped, although its `down` fails.",
+            "system datum"),
     DATUM_MISPLACED(
             Topic.DATA,
             Severity.WARNING,

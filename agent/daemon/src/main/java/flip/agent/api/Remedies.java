@@ -68,6 +68,10 @@ public final class Remedies {
             case DISK_FAILED ->
                 "Free some space in data_dir on that server, or repair its disk. The agent then carries on by itself.";
             case DISK_SLOW -> "Put data_dir on a faster or less busy disk.";
+            case TWO_OWNERS ->
+                "Stop it by hand on the server that cannot release it. Then repair `down` there, or run `flip release --stopped NAME` on that server. Check your data, because both copies have been at work.";
+            case RELEASE_FAILED ->
+                "Repair `down` on that server, and flip tries again within 30 s. Or make sure that the address or job has stopped there, and run `flip release --stopped NAME` on that server.";
             case NO_ELIGIBLE_SERVER ->
                 "Start, repair or undrain one of the servers that could hold it. `flip why ADDRESS` shows why each of"
                         + " them is ruled out.";

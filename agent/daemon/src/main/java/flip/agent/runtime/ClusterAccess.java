@@ -1,5 +1,6 @@
 package flip.agent.runtime;
 
+import com.google.common.collect.ImmutableSortedSet;
 import flip.agent.net.KeyRing;
 import flip.agent.net.NetworkPaths;
 import flip.membership.Notice;
@@ -8,6 +9,7 @@ import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.DatumName;
 import flip.systems.command.NewCheck;
 import flip.systems.forecast.Observations;
 import flip.systems.placement.Move;
@@ -81,6 +83,12 @@ public interface ClusterAccess {
 
     /** Tells the node what the own file has now. */
     void fileRead(ClusterSpec file);
+
+    /** The data whose {@code down} script fails on this server. */
+    Set<DatumName> failingScripts();
+
+    /** Tells the node that these data have stopped, and waits until it has taken that in. */
+    void confirmStopped(ImmutableSortedSet<DatumName> names);
 
     /** Returns whether all these data are held where they were to go. */
     boolean hasArrived(List<Move> moves);

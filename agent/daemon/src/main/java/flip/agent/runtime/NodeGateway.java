@@ -1,6 +1,7 @@
 package flip.agent.runtime;
 
 import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Maps;
 import flip.agent.api.AgentUnavailableException;
 import flip.agent.health.HealthChecks;
@@ -13,6 +14,7 @@ import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ClusterSpecCache;
+import flip.systems.catalog.DatumName;
 import flip.systems.command.NewCheck;
 import flip.systems.event.Event;
 import flip.systems.forecast.Observations;
@@ -153,6 +155,18 @@ public final class NodeGateway implements ClusterAccess {
     public void fileRead(ClusterSpec file) {
         submit(running -> running.loop()
                 .dispatch(new Event.ConfigRead(file.configuration().text())));
+    }
+
+    @Override
+    public Set<DatumName> failingScripts() {
+        return ask(running -> running.loop().node().failingScripts());
+    }
+
+    @Override
+    public void confirmStopped(ImmutableSortedSet<DatumName> names) {
+        if (!ask(running -> running.loop().dispatch(new Event.StopConfirmed(names)))) {
+            throw new AgentUnavailableException("the agent is stopping");
+        }
     }
 
     @Override

@@ -1,5 +1,6 @@
 package flip.agent.runtime;
 
+import com.google.common.collect.ImmutableSortedSet;
 import flip.agent.config.value.Settings;
 import flip.agent.disk.DiskWriter;
 import flip.agent.disk.StateFile;
@@ -20,6 +21,7 @@ import flip.systems.NodeExit;
 import flip.systems.World;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ClusterSpecCache;
+import flip.systems.catalog.DatumName;
 import flip.systems.election.PacketCodec;
 import flip.systems.event.Event;
 import flip.systems.event.LastWillMessages;
@@ -90,6 +92,7 @@ public final class NodeLoop {
     private final List<NodeAdapter> adapters;
     private final World world;
     private volatile boolean isStopWaiting;
+    private volatile boolean blocksTakeover;
     private final SnapshotPublisher snapshots;
     private final CompletableFuture<NodeExit> nodeExit = new CompletableFuture<>();
 
@@ -178,12 +181,16 @@ public final class NodeLoop {
     /**
      * Starts the node.
      *
+     * @param leftRunning what an earlier agent has started with a script, and has not stopped
      * @param started runs on the event loop after the first step. From then on the node takes messages
      */
-    void start(Runnable started) {
+    void start(ImmutableSortedSet<DatumName> leftRunning, Runnable started) {
         execute(() -> {
             clockJumpDetector.start();
             refreshClusterSpec(); // A view may have been agreed before a restart.
+            if (!leftRunning.isEmpty()) {
+                dispatch(new Event.LeftRunning(leftRunning));
+            }
             dispatch(new Event.Ticked());
             // The time until this first step was the start of the agent, and no pause.
             notices.drop(Notice.Stalled.class);
@@ -267,6 +274,11 @@ public final class NodeLoop {
     /** Returns whether a stop was waiting for its connections at the last step. Any thread may call this. */
     public boolean isStopWaiting() {
         return isStopWaiting;
+    }
+
+    /** Returns {@link Node#blocksTakeover} as of the last step. Any thread may call this. */
+    public boolean blocksTakeover() {
+        return blocksTakeover;
     }
 
     /** Status of the node. Only on the event loop. */
@@ -380,6 +392,7 @@ public final class NodeLoop {
         compareClocks(); // Before each use of a lease.
         step(event);
         isStopWaiting = node.isStopWaiting();
+        blocksTakeover = node.blocksTakeover();
         for (NodeAdapter adapter : adapters) {
             adapter.stepped(event);
         }
@@ -564,6 +577,11 @@ public final class NodeLoop {
         public void pass(Passing passing) {
             services.drivers().pass(passing);
             watch.setPassing(passing.name(), !passing.duration().isZero());
+        }
+
+        @Override
+        public void forgetStarted(DatumName name) {
+            services.scripts().forget(name);
         }
 
         @Override

@@ -1,5 +1,6 @@
 package flip.agent.runtime;
 
+import com.google.common.collect.ImmutableSortedSet;
 import flip.agent.api.Problem;
 import flip.agent.config.guarantees.Guarantees;
 import flip.agent.config.value.Settings;
@@ -18,6 +19,7 @@ import flip.agent.os.IpAddress;
 import flip.agent.plugins.Plugins;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.PersistentState;
+import flip.membership.protocol.PossibleHoldings;
 import flip.membership.protocol.Roster;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
@@ -29,6 +31,7 @@ import flip.systems.Node;
 import flip.systems.NodeExit;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ClusterSpecCache;
+import flip.systems.catalog.DatumName;
 import flip.systems.command.ConfigPolicy;
 import flip.systems.diagnosis.ProblemCode;
 import flip.systems.event.Event;
@@ -93,6 +96,10 @@ public final class RunningNode implements AutoCloseable {
         NodeStart nodeStart = new NodeStart(
                 settings.self(), clock.now(), System.currentTimeMillis(), seed, configuration.text(), persistentState);
         nodeServices.stepRecorder().nodeStarts(nodeStart);
+        ImmutableSortedSet<DatumName> leftRunning = nodeServices
+                .scripts()
+                .leftRunning(
+                        persistentState.map(PersistentState::possibleHoldings).orElse(PossibleHoldings.NOTHING));
         Node core = core(nodeStart, settings, nodeServices.clusterSpecs(), file);
         // The file may be an old one, or one that the cluster has refused.
         Settings inForce = settings.inForce(
@@ -119,7 +126,7 @@ public final class RunningNode implements AutoCloseable {
         self = settings.self();
         NodeLoop.Port port = new NodeLoop.Port(endpoint, addresses);
         loop = new NodeLoop(core, eventLoop, clock, inForce, port, file, nodeServices);
-        loop.start(() -> receiver = loop::received);
+        loop.start(leftRunning, () -> receiver = loop::received);
     }
 
     /** Refuses the state of another server. A host that was renamed would speak for a server that may still run. */

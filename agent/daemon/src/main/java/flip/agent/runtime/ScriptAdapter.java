@@ -1,11 +1,13 @@
 package flip.agent.runtime;
 
+import com.google.common.collect.ImmutableSortedSet;
 import flip.agent.os.Threads;
 import flip.agent.script.ScriptResolver.Found;
 import flip.agent.script.ScriptRun;
 import flip.agent.script.ScriptRunner;
 import flip.agent.script.StartedScripts;
 import flip.agent.telemetry.Events;
+import flip.membership.protocol.PossibleHoldings;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Verb;
 import flip.systems.event.Run;
@@ -77,7 +79,22 @@ public final class ScriptAdapter {
                 }));
     }
 
-    /** Forgets an item of which an operator has confirmed that it has stopped. This never blocks. */
+    /**
+     * Returns those of the items that may still be running since an earlier agent started them. This waits for the
+     * disk.
+     */
+    ImmutableSortedSet<DatumName> leftRunning(PossibleHoldings possible) {
+        ImmutableSortedSet.Builder<DatumName> running = ImmutableSortedSet.naturalOrder();
+        possible.parts()
+                .forEach(part -> part.data()
+                        .forEach((system, data) -> data.stream()
+                                .map(it -> new DatumName(system, it))
+                                .filter(started::contains)
+                                .forEach(running::add)));
+        return running.build();
+    }
+
+    /** Forgets an item that is known to have stopped, although its {@code down} fails. This never blocks. */
     public void forget(DatumName item) {
         started.removeAsync(item);
     }

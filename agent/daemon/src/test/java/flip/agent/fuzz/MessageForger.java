@@ -26,6 +26,7 @@ import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.ServerStates;
+import flip.membership.protocol.UnreleasedData;
 import flip.membership.protocol.View;
 import flip.membership.protocol.ViewExtensions;
 import flip.membership.protocol.Vote;
@@ -89,7 +90,8 @@ final class MessageForger {
                 Duration.ZERO,
                 ReleaseProgress.NONE,
                 OverdueGroups.NONE,
-                AgentVersion.UNKNOWN);
+                AgentVersion.UNKNOWN,
+                UnreleasedData.NONE);
     }
 
     private static View view(FuzzNode of) {

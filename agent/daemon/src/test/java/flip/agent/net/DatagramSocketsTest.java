@@ -12,6 +12,7 @@ import flip.membership.protocol.Message;
 import flip.membership.protocol.OverdueGroups;
 import flip.membership.protocol.ReleaseProgress;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.UnreleasedData;
 import flip.membership.wire.Wire;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -111,7 +112,8 @@ class DatagramSocketsTest {
                 Duration.ZERO,
                 ReleaseProgress.NONE,
                 OverdueGroups.NONE,
-                AgentVersion.UNKNOWN);
+                AgentVersion.UNKNOWN,
+                UnreleasedData.NONE);
         Message.Ack ack = new Message.Ack(most, new LeaseGrant(most, most, Duration.ofHours(1)));
 
         byte[] payload = Wire.encode(new Message(header, ack));

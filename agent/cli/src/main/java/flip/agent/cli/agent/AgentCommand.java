@@ -18,7 +18,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Runs the agent, which is the flip daemon, in the foreground.",
             "On TERM or INT, the agent hands its addresses and jobs over to the other servers and leaves"
-                    + " the cluster. A second signal, at least a second later, ends it at once. With `linger`, the agent first finishes its open connections, and a second signal only ends that wait. On HUP, it reads its"
+                    + " the cluster. A second signal, at least a second later, ends it at once, also while it waits for a `down` script that keeps failing. With `linger`, the agent first finishes its open connections, and a second signal only ends that wait. On HUP, it reads its"
                     + " configuration file again, as with `flip reload`."
         },
         exitCodeList = {

@@ -3,6 +3,11 @@ package flip.agent.cli.release;
 import static java.util.stream.Collectors.joining;
 
 import com.google.common.base.Joiner;
+import flip.agent.api.AdminCommand;
+import flip.agent.api.ApiJson;
+import flip.agent.api.CommandRequest;
+import flip.agent.api.CommandResponse;
+import flip.agent.cli.common.AdminClient;
 import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.cli.common.ServerOptions;
@@ -20,6 +25,7 @@ import flip.agent.script.ScriptRunner;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** Releases what a stopped or killed agent may have left on this host. */
@@ -39,16 +46,36 @@ import picocli.CommandLine.Spec;
                     + " job that the agent last recorded in its state file, or for all configured ones if that file"
                     + " cannot be read. It does nothing while the agent is running.",
             "Without --name, it acts for the server whose files are in `data_dir`. It works even if"
-                    + " flip.json is broken, because the agent records its directories when it starts."
+                    + " flip.json is broken, because the agent records its directories when it starts.",
+            "With --stopped, it asks the running agent instead. If a `down` script keeps failing, no other server takes over. Make sure that the address or job has really stopped, and then say so with that option, on the server where `down` fails."
         },
-        exitCodeList = {"0:Everything was released.", "1:Something could not be released, or an agent is running."},
-        footer = "  flip release")
+        exitCodeList = {
+            "0:Everything was released.",
+            "1:Something could not be released, or an agent is running. With --stopped: the agent has refused.",
+            "3:With --stopped: no agent answers."
+        },
+        footer = {"  flip release", "  flip release --stopped worker/billing"})
 public final class ReleaseCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
     @Mixin
     private ServerOptions server = new ServerOptions();
+
+    @Option(
+            names = "--stopped",
+            arity = "1..*",
+            paramLabel = "NAME",
+            description =
+                    "Count these addresses, jobs or systems as released although their `down` fails. If they still run, they will have two owners.")
+    private List<String> stopped = new ArrayList<>();
+
+    @Option(
+            names = {"-s", "--socket"},
+            paramLabel = "SOCKET",
+            description =
+                    "For --stopped: the agent's management socket. Default: FLIP_SOCKET, or else /run/flip/flip.sock.")
+    private Optional<Path> socket = Optional.empty();
 
     private final Optional<Path> service;
 
@@ -63,6 +90,9 @@ public final class ReleaseCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CliException {
+        if (!stopped.isEmpty()) {
+            return confirmStopped();
+        }
         ReleaseTarget releaseTarget = ReleaseTarget.of(server.config(), server.id(), service, notedPaths());
         PrintWriter out = spec.commandLine().getOut();
         PrintWriter err = spec.commandLine().getErr();
@@ -80,6 +110,23 @@ public final class ReleaseCommand implements Callable<Integer> {
             out.flush();
             err.flush();
         }
+    }
+
+    private int confirmStopped() throws CliException {
+        AdminClient.Response answer = socket.map(AdminClient::new)
+                .orElseGet(AdminClient::new)
+                .post(
+                        "/v1/orders",
+                        new CommandRequest(new AdminCommand.ConfirmStopped(stopped), "", Optional.empty(), false)
+                                .toJson());
+        if (!answer.isOk()) {
+            throw new CliException(ExitCode.FAILED, "refused: " + answer.errorMessage());
+        }
+        spec.commandLine()
+                .getOut()
+                .println(answer.as(text -> ApiJson.read(text, CommandResponse.class))
+                        .message());
+        return 0;
     }
 
     private List<AgentPaths> notedPaths() {

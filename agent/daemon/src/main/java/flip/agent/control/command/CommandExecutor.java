@@ -108,6 +108,7 @@ public final class CommandExecutor {
                 onPlain(AdminCommand.Enable.class, DisableCommands::enable),
                 onPlain(AdminCommand.Pause.class, PauseCommands::pause),
                 on(AdminCommand.Resume.class, (run, it) -> PauseCommands.resume(run)),
+                on(AdminCommand.ConfirmStopped.class, (run, it) -> StopConfirmation.confirm(run, it, cluster)),
                 on(AdminCommand.Apply.class, config::apply),
                 on(AdminCommand.Reload.class, (run, it) -> config.reload(run)),
                 onPlain(AdminCommand.AddServer.class, config::addServer),

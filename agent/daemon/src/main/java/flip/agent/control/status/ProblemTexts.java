@@ -183,6 +183,7 @@ final class ProblemTexts {
                                         ? ", which fails all its health checks"
                                         : ", which is unhealthy"));
             case NO_ANSWER -> silent(finding);
+            case RELEASE_FAILED, TWO_OWNERS -> unreleased(finding);
             case SCRIPT_FAILED -> failed(finding);
             case EXCLUDED -> excluded(finding);
             case ADDRESS_CONFLICT ->
@@ -405,11 +406,8 @@ final class ProblemTexts {
                                 finding,
                                 "is waiting to move from %s to %s: the `down` script fails on %1$s, or a step is slow to stop"
                                         .formatted(finding.others().get(0), owner))
-                        .withRemedy(
-                                ("Run `flip status` on %s to see which, and repair `down` there so that it exits with 0. Or make"
-                                                + " sure that the service has stopped, and then `kill -9` that agent. The move"
-                                                + " then continues, after fencing if you have configured it.")
-                                        .formatted(finding.others().get(0)))
+                        .withRemedy("Run `flip status` on %s to see which step has not stopped, and why."
+                                .formatted(finding.others().get(0)))
                         .with("partial", true);
             case FENCE ->
                 ofDatum(finding, where + "fencing of a lost server has not succeeded")
@@ -483,8 +481,34 @@ final class ProblemTexts {
         return Problem.of(finding.code(), message)
                 .withRemedy(
                         here.failedRelease() == FailedRelease.CLEANUP
+                                        && status.blockingReleases().stream()
+                                                .noneMatch(it -> it.server().equals(self)
+                                                        && it.name().equals(name(finding)))
                                 ? Remedies.FAILED_CLEANUP
                                 : Remedies.ofFailed(step));
+    }
+
+    private Problem unreleased(Finding finding) {
+        Detail.FailedDown down = (Detail.FailedDown) finding.detail();
+        ServerId server = server(finding);
+        String command =
+                "`flip release --stopped " + ShellQuoting.quoted(name(finding).toString()) + "`";
+        Problem problem = down.holders().isEmpty()
+                ? ofDatum(
+                                finding,
+                                "may still be running on %s, so no server starts it. Its `down` script failed: %s"
+                                        .formatted(server, down.reason()))
+                        .withRemedy(
+                                "Repair `down` on %s, and flip tries again within 30 s. Or make sure that it has stopped there, and then run %s on %1$s."
+                                        .formatted(server, command))
+                : ofDatum(
+                                finding,
+                                "has two owners (split brain): %s has taken it over, and %s cannot release it. Its `down` script failed: %s"
+                                        .formatted(down.holders().get(0), server, down.reason()))
+                        .withRemedy(
+                                "Stop it by hand on %s. Then repair `down` there, or run %s on %1$s. Check your data, because both copies have been at work."
+                                        .formatted(server, command));
+        return problem.with("reason", down.reason());
     }
 
     private Problem outdated(Finding finding) {

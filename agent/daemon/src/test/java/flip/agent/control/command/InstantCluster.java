@@ -30,6 +30,7 @@ import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.DatumName;
 import flip.systems.command.NewCheck;
 import flip.systems.forecast.AssumedViews;
 import flip.systems.forecast.Observations;
@@ -46,6 +47,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -56,6 +58,8 @@ import org.awaitility.Awaitility;
  * the keys that a has.
  */
 final class InstantCluster implements ClusterAccess {
+    final Set<DatumName> failingScripts = new ConcurrentSkipListSet<>();
+
     static final String FILE = """
             {"key": "a key of sixteen or more", "data_dir": "%s",
              "servers": {"a": {"ip": "127.0.0.1", "port": 1, "systems": ["job"]},
@@ -235,6 +239,16 @@ final class InstantCluster implements ClusterAccess {
     @Override
     public Set<ServerId> workingVoters() {
         return Sets.difference(now().view().voters(), silent);
+    }
+
+    @Override
+    public Set<DatumName> failingScripts() {
+        return Set.copyOf(failingScripts);
+    }
+
+    @Override
+    public void confirmStopped(ImmutableSortedSet<DatumName> names) {
+        failingScripts.removeAll(names);
     }
 
     @Override

@@ -158,7 +158,8 @@ class StatusReportBuilderTest {
                 rivals,
                 witness,
                 ImmutableList.of(),
-                OldConnections.NONE);
+                OldConnections.NONE,
+                ImmutableList.of());
         return StatusReportBuilder.assess(
                 status,
                 new StatusReportBuilder.AgentPart(
