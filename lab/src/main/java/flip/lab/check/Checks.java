@@ -29,6 +29,7 @@ public final class Checks {
     private List<Invariant> everywhere;
     private final QuorumAgreed quorum;
     private final ConfirmedChangesSurvive orders;
+    private final HeardServerBlocks heardServers;
     private long count;
     private boolean isEnabled = true;
 
@@ -40,10 +41,12 @@ public final class Checks {
         tables = new DocumentedTables(truth);
         quorum = new QuorumAgreed(truth, chosenViews);
         orders = new ConfirmedChangesSurvive(truth, chosenViews);
+        heardServers = new HeardServerBlocks(truth);
         everywhere = List.of(
                 views,
                 new EpochsGrow(truth),
                 new OneOwner(truth),
+                heardServers,
                 new AliveIsEntitled(truth),
                 new StepsInOrder(truth),
                 new OneJob(truth),
@@ -91,8 +94,14 @@ public final class Checks {
 
     /** The node handed this message to the network. */
     public void sent(ServerId server, ServerId to, Message message) {
-        // Only this checker looks at messages.
+        // Only these checkers look at messages.
         quorum.sent(server, to, message);
+        heardServers.sent(server, to, message);
+    }
+
+    /** The node takes in this message. */
+    public void received(ServerId server, Message message) {
+        heardServers.received(server, message);
     }
 
     /** A persistent state has become durable on that server. */

@@ -9,9 +9,11 @@ import flip.systems.catalog.Step;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -144,6 +146,18 @@ public final class Holds {
                 .map(holders -> Optional.ofNullable(holders.get(server)))
                 .flatMap(Optional::stream)
                 .toList();
+    }
+
+    /** The holds of scripts on that server. This is asked for each answer to a ping, so it must be quick. */
+    Set<Hold> ofScripts(ServerId server) {
+        Set<Hold> holds = new HashSet<>();
+        byThing.forEach((step, holders) -> {
+            Hold hold = step.step() == Step.SCRIPTS ? holders.get(server) : null;
+            if (hold != null) {
+                holds.add(hold);
+            }
+        });
+        return holds;
     }
 
     /** All holds. */

@@ -75,7 +75,7 @@ public enum KnownOutage {
             "Each failure doubles the pause before the next try, up to 30 s, and the alive script waits for that try"),
     RELEASE_FAILS_AFTER_FENCE(
             Kind.FAULT,
-            "A down script of a system with a fence still fails after that fence, and no other server can serve",
+            "The driver of a system with a fence fails to release an address, and no other server of that system is up",
             "The server takes nothing else and leads no election either, because its return would cancel a fence that is due"),
     RELEASE_FAILS_AFTER_DRIVER_END(
             Kind.FAULT,

@@ -15,10 +15,11 @@ import java.util.List;
  * {@code "no_quorum_policy": "stop"}. The check runs whenever an {@code alive} starts, and judges by the
  * {@link GroundTruth} of the simulation, not by what the nodes believe they hold.
  *
- * <p>The simulator also injects faults under which flip does not promise a single owner. For example, only the agent
- * runs scripts, so an agent that is stalled or killed cannot run {@code down} when its lease expires. A holder that was
- * unable to release in time is therefore excused ({@link Hold#isExcused}). Each step of a datum needs an excuse of its
- * own, so a slow script excuses neither the address nor the job.
+ * <p>The simulator also injects faults under which flip does not promise a single owner. For example, nobody runs
+ * {@code down} when the agent and its helper have both been killed. A holder that was unable to release in time is
+ * therefore excused ({@link Hold#isExcused}). Each step of a datum needs an excuse of its own, so a slow script excuses
+ * neither the address nor the job. {@link HeardServerBlocks} takes the excuse away from a script whose server can be
+ * heard.
  */
 final class OneOwner implements Invariant {
     private final GroundTruth truth;

@@ -200,6 +200,7 @@ final class Chaos {
             case DRIVER_END -> host.drivers().any(random).isEnded();
             case DOUBLE_KILL -> {
                 kill(host, random.nextBoolean());
+                host.failScriptHelper();
                 host.drivers().all().forEach(Driver::kill);
             }
             case LEAVE -> leave(host);

@@ -26,7 +26,7 @@ public enum Fault {
     LOST_DISK,
     /** The agent is killed, and the service manager releases what it held. */
     KILL,
-    /** The agent is killed, and only the next start sweep releases what it held. */
+    /** The agent is killed, and no service manager releases what it held. */
     BARE_KILL,
     /** A server leaves gracefully and comes back. */
     LEAVE,
@@ -63,7 +63,7 @@ public enum Fault {
     DRIVER_KILL,
     /** A driver does not answer, and its agent ends it. */
     DRIVER_END,
-    /** An agent and its driver are killed. */
+    /** An agent is killed, and so are its drivers and its script helper. */
     DOUBLE_KILL,
     /** Drivers take long to release everything when their agent is gone, and sometimes fail. */
     SLOW_DRIVER,

@@ -347,7 +347,9 @@ final class QuorumObserver {
         return host.mayBeInStartSweep()
                 && host.scripts().stuckData().stream()
                         .map(it -> document.systems().get(it.system()))
-                        .anyMatch(it -> it != null && it.supervision().fence().isPresent());
+                        .anyMatch(it -> it != null
+                                && it.supervision().fence().isPresent()
+                                && !it.driverNames().isEmpty());
     }
 
     private boolean isStuckInReplacedCluster(SimHost host) {

@@ -97,7 +97,7 @@ final class Scripts {
     private long acquiredAtNanos = Disturbances.NEVER;
     private boolean refusesLinger;
     private Consumer<DatumStep> lingerListener = step -> {};
-    private int boot;
+
     private long count;
 
     Scripts(
@@ -227,12 +227,12 @@ final class Scripts {
     }
 
     private void endAt(Work work, long atNanos) {
-        int mine = boot;
-        simulation.at(atNanos, () -> clock.whenAwake(() -> endIf(mine, work, atNanos)));
+
+        simulation.at(atNanos, () -> clock.whenAwake(() -> endIf(work, atNanos)));
     }
 
-    private void endIf(int of, Work work, long atNanos) {
-        if (of == boot && work.endsNanos == atNanos && works.containsValue(work)) {
+    private void endIf(Work work, long atNanos) {
+        if (work.endsNanos == atNanos && works.containsValue(work)) {
             end(work);
         }
     }
@@ -331,14 +331,18 @@ final class Scripts {
 
     /** The host has crashed. */
     void crash() {
-        kill();
+        kill(Set.of());
         holds.wipe(server);
     }
 
-    /** The agent is gone, with all scripts that it ran. */
-    void kill() {
-        boot++;
-        works.clear();
+    /** The script helper is gone, with the scripts that it ran. */
+    void killScripts() {
+        works.values().removeIf(it -> it.run.step() == Step.SCRIPTS);
+    }
+
+    /** The agent is gone, with all runs but these. */
+    void kill(Set<Long> survivors) {
+        works.keySet().retainAll(survivors);
         failingSince.clear();
         retryDue.clear();
         backoffs.clear();

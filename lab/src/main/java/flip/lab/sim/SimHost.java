@@ -51,6 +51,7 @@ final class SimHost implements Disk.Owner, Driver.Agent {
     private final ProcessClock time;
     private final Disk disk;
     private final Scripts scripts;
+    private final SimScriptHelper helper;
     private final Drivers drivers;
     private final Holds holds;
     private final RandomGenerator random;
@@ -119,6 +120,7 @@ final class SimHost implements Disk.Owner, Driver.Agent {
                 simEnvironment::ownGuard,
                 this::scriptEnded,
                 this::announce);
+        helper = new SimScriptHelper(simulation, scripts, this::deliver);
         drivers = new Drivers(id, simulation, simEnvironment, checks, holds, clock, scripts, this);
         connections = new SimConnections(this, simulation, checks, holds);
         scripts.setLingerListener(connections::lingers);
@@ -130,6 +132,7 @@ final class SimHost implements Disk.Owner, Driver.Agent {
                 stepObserver,
                 disk,
                 scripts,
+                helper,
                 drivers,
                 () -> time.onHost(core.orElseThrow().leaseUntil()));
     }
@@ -155,6 +158,9 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         time.begin();
         core = Optional.of(simEnvironment.process(this, book, time.now(), chance));
         status().ifPresent(it -> book.installed(it.view()));
+        if (!helper.started().isEmpty()) {
+            takeIn(new Event.LeftRunning(helper.started()));
+        }
         drivers.agentStarts();
         health.use(core.orElseThrow().plan());
         health.start();
@@ -170,19 +176,35 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         drivers.crash();
         clock.boot(simulation.nowNanos(), random);
         stop();
+        helper.kill();
+        helper.forgetAll();
         scripts.crash();
         leases.boot();
         listeners.forEach(it -> it.crashed(this));
     }
 
-    /** The process is killed. The host still holds what it held. */
+    /** The process is killed. The script helper goes on, to release what scripts hold. */
     void kill() {
         log("is killed");
         isShutDown &= !isRunning();
         disturb();
-        scripts.kill();
+        scripts.kill(helper.agentDies());
         stop();
-        exemptions.beginsOfScripts(ReleaseBlocker.KILL);
+    }
+
+    /**
+     * The script helper fails with its agent, which has just been killed or paused, so the host keeps what scripts
+     * hold.
+     */
+    void failScriptHelper() {
+        if (core.isEmpty()) {
+            helper.kill();
+            scripts.killScripts();
+            exemptions.beginsOfScripts(ReleaseBlocker.KILL);
+        } else if (paused) {
+            helper.cancelRelease();
+            exemptions.beginsOfScripts(ReleaseBlocker.AGENT);
+        }
     }
 
     /** The service manager releases everything that a dead process left. */
@@ -190,6 +212,7 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         if (core.isEmpty()) {
             log("is released by the service manager");
             holds.wipe(id);
+            helper.forgetAll();
         }
     }
 
@@ -225,15 +248,14 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         paused = true;
         pausedAtNanos = simulation.nowNanos();
         disturb();
-        if (counts) {
-            exemptions.beginsOfScripts(ReleaseBlocker.AGENT);
-        }
+        core.ifPresent(it -> helper.agentPauses(time.whenNanos(it.leaseUntil())));
         drivers.agentPauses(counts);
     }
 
     /** The host falls asleep, with all that runs on it. */
     void sleep(Sleep kind, boolean counts) {
         pause(counts);
+        helper.cancelRelease();
         if (counts) {
             exemptions.begins(ReleaseBlocker.MACHINE);
         }
@@ -254,6 +276,7 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         exemptions.ends(ReleaseBlocker.MACHINE);
         exemptions.ends(ReleaseBlocker.AGENT);
         clock.doWhatWaits();
+        helper.cancelRelease();
         drivers.agentResumes(); // What they say waits behind what they said before.
         paused = false;
         resumedAtNanos = simulation.nowNanos();
@@ -354,6 +377,7 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         Core mine = core.get();
         if (event instanceof Event.Received received) {
             simWorld.heard(received.message());
+            checks.received(id, received.message());
         }
         long sent = simWorld.sent();
         ConfigVersion planned = mine.plan().view().configVersion();
@@ -392,7 +416,9 @@ final class SimHost implements Disk.Owner, Driver.Agent {
 
     private void scriptEnded(Event event) {
         drivers.ended();
-        deliver(event);
+        if (!(event instanceof Event.RunEnded end && helper.ended(end))) {
+            deliver(event);
+        }
     }
 
     private void announce(DatumName datum) {
@@ -520,6 +546,10 @@ final class SimHost implements Disk.Owner, Driver.Agent {
 
     Scripts scripts() {
         return scripts;
+    }
+
+    SimScriptHelper scriptHelper() {
+        return helper;
     }
 
     Drivers drivers() {

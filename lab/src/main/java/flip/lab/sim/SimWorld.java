@@ -35,6 +35,7 @@ final class SimWorld implements World {
     private final StepObserver stepObserver;
     private final Disk disk;
     private final Scripts scripts;
+    private final SimScriptHelper helper;
     private final Drivers drivers;
     private final Supplier<Moment> quorumLease;
 
@@ -61,6 +62,7 @@ final class SimWorld implements World {
             StepObserver stepObserver,
             Disk disk,
             Scripts scripts,
+            SimScriptHelper helper,
             Drivers drivers,
             Supplier<Moment> quorumLease) {
         this.id = id;
@@ -70,6 +72,7 @@ final class SimWorld implements World {
         this.stepObserver = stepObserver;
         this.disk = disk;
         this.scripts = scripts;
+        this.helper = helper;
         this.drivers = drivers;
         this.quorumLease = quorumLease;
     }
@@ -164,10 +167,9 @@ final class SimWorld implements World {
     public void run(Run run) {
         simulation.trace().log(simulation.nowNanos(), id, () -> "runs " + run.verb() + " " + DatumStep.of(run));
         stepObserver.requests(run);
-        if (!(run.resourceAgent() instanceof ResourceAgent.Driver driver)) {
-            stepObserver.begins(run);
-            scripts.run(run);
-        } else if (drivers.run(run, driver, quorumLease.get())) {
+        if (run.resourceAgent() instanceof ResourceAgent.Driver driver
+                ? drivers.run(run, driver, quorumLease.get())
+                : helper.run(run)) {
             stepObserver.begins(run);
         }
     }
@@ -210,6 +212,11 @@ final class SimWorld implements World {
     @Override
     public void probeAddress(String system, String datum, String configJson) {
         simEnvironment.probeAddress(id, new DatumName(system, datum));
+    }
+
+    @Override
+    public void forgetStarted(DatumName name) {
+        helper.forget(name);
     }
 
     @Override

@@ -43,7 +43,10 @@ class InvariantExemptionsTest {
             switch (this) {
                 case PAUSE -> host.pause(true);
                 case SUSPEND -> host.sleep(Sleep.SUSPENDED, true);
-                case KILL -> host.kill();
+                case KILL -> {
+                    host.kill();
+                    host.failScriptHelper();
+                }
             }
         }
     }
@@ -77,13 +80,19 @@ class InvariantExemptionsTest {
         return stage;
     }
 
-    /** Only a pause that is long enough to count is an excuse. */
+    /** The helper releases nothing here, as if it had a bug. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aPausedAgentIsExcusedWhenItsLeaseEnds(boolean counts) {
+    void aPausedAgentIsExcusedOnlyIfItsHelperHasFailedToo(boolean hasFailed) {
         SimFixture stage = SimFixture.with(SimFixture.simConfig(3, 1, TIMING, "x"));
+        stage.host("a").pause(true);
+        stage.host("a").scriptHelper().cancelRelease();
+        if (hasFailed) {
+            stage.host("a").failScriptHelper();
+        }
 
-        assertThat(stillFor(stage, counts)).isEqualTo(counts ? Optional.empty() : Optional.of("I10"));
+        assertThat(stage.violatedBy(() -> stage.run(10_000)).map(Violation::invariant))
+                .isEqualTo(hasFailed ? Optional.empty() : Optional.of("I10"));
     }
 
     /** A driver releases things by itself, but not those that it has forgotten. */
@@ -127,6 +136,7 @@ class InvariantExemptionsTest {
                 new InvariantExemptions(owner.id(), cluster.simulation(), cluster, cluster.checks(), cluster.holds());
         long guard = TIMING.guard().toMillis();
         owner.pause(true);
+        owner.failScriptHelper();
         stage.until(() -> cluster.holds().byServer(new ServerId("b")).size() == 2);
 
         Optional<Violation> soon = stage.violatedBy(() -> {
@@ -156,6 +166,7 @@ class InvariantExemptionsTest {
                 owner.deliver(new Event.Lost("lock", "x", Step.DRIVER, "somebody took it"));
                 stage.until(() -> owner.scripts().isFailing(X));
                 owner.pause(false); // That is no excuse.
+                owner.scriptHelper().cancelRelease();
             }
             stage.part("a", "bc", true);
             stage.run(10_000);

@@ -171,6 +171,13 @@ class MutantControlsTest {
                         "the next owner does not wait for the guard of its system",
                         Mutant.of("flip.systems.reconciler.Acquirer", "guards.awaited(placed).isEmpty()", "true"),
                         () -> SMALL.always(Fault.GUARD, ISOLATION).only(ISOLATION),
+                        1),
+                // I30
+                of(
+                        "the next owner does not wait for a server whose down has failed",
+                        Mutant.of("flip.systems.reconciler.Acquirer", "if (!blocking.isEmpty())", "if (false)"),
+                        () -> SMALL.always(Fault.SCRIPT_FAILURE, Fault.GUARD, ISOLATION)
+                                .only(ISOLATION),
                         1));
     }
 

@@ -802,11 +802,13 @@ public class SimAvailabilityTest {
 
     private static Stage releaseFailsAfterAFence() {
         return new Stage(changed(
-                        SimFixture.simConfig(3, 1, TIMING, "x", "y"),
+                        SimFixture.driven(SimFixture.simConfig(3, 2, TIMING, "x", "y")),
                         it -> SimConfigs.withFence(it, Duration.ofSeconds(5))))
+                .then(10, it -> it.cluster.turnOff(it.b.id()))
                 .then(30, it -> {
                     it.a.scripts().breakDown(it.cluster.holds().all().get(0).datumStep(), false);
                     it.a.kill();
+                    it.a.drivers().all().forEach(Driver::kill);
                     it.a.start();
                 });
     }
