@@ -2,6 +2,7 @@ package flip.agent.runtime;
 
 import com.google.common.collect.ImmutableSortedSet;
 import flip.agent.os.Threads;
+import flip.agent.script.ItemRunner;
 import flip.agent.script.ScriptResolver.Found;
 import flip.agent.script.ScriptRun;
 import flip.agent.script.ScriptRunner;
@@ -53,7 +54,9 @@ public final class ScriptAdapter {
         DatumName item = new DatumName(run.system(), run.datum());
         String what = run.system() + " " + run.datum() + ": " + run.script();
         log.debug("{} starts ({})", what, run.verb());
-        Threads.reportIfFails(runner.run(
+        Threads.reportIfFails(new ItemRunner(runner, started)
+                .run(
+                        item,
                         new ScriptRun(
                                 run.id(),
                                 run.script(),
@@ -65,18 +68,8 @@ public final class ScriptAdapter {
                                 run.verb() == Verb.ALIVE ? leaseLeft : ScriptRun.NO_LEASE,
                                 run.supervision().execution().user()),
                         line -> Events.scriptSaid(run.system(), run.datum(), run.script(), line),
-                        () -> {
-                            if (run.verb() == Verb.ALIVE) {
-                                started.add(item);
-                            }
-                        })
-                .exceptionally(fault -> new RunOutcome.Failed(Duration.ZERO, "the run failed inside flip: " + fault))
-                .thenAccept(outcome -> {
-                    if (run.verb() == Verb.DOWN && outcome instanceof RunOutcome.Succeeded) {
-                        started.remove(item);
-                    }
-                    ended.accept(run.id(), outcome);
-                }));
+                        () -> {})
+                .thenAccept(outcome -> ended.accept(run.id(), outcome)));
     }
 
     /**

@@ -1,15 +1,27 @@
 package flip.agent.script;
 
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import flip.agent.os.ProcessLauncher;
+import flip.agent.os.Threads;
 import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -31,6 +43,15 @@ final class OutputPipe implements Closeable {
 
     /** Pause between two reads of a flood. It allows about 30 MB a second, at a few percent of one core. */
     private static final long FLOOD_PAUSE_NANOS = 1_000_000;
+
+    /** Time after which a read that has not ended shows that the pipe has a writer. A mistake only costs a process. */
+    private static final Duration WRITER_TIMEOUT = Duration.ofMillis(50);
+
+    /**
+     * Discards its input in a process that is no child of ours, so that it is not killed with us. It ignores the
+     * signals of a terminal, because a daemon in a session of its own does not get them either.
+     */
+    private static final String DRAIN = "trap '' HUP INT QUIT; exec 3<&0; cat <&3 3<&- &";
 
     private final Path name;
     private final RandomAccessFile pipe;
@@ -117,24 +138,61 @@ final class OutputPipe implements Closeable {
         return -1;
     }
 
-    /** A process that still prints gets a signal, as with every closed pipe. */
-    @Override
-    public void close() {
-        delete();
-        try {
+    /**
+     * Gives the pipe a reader of its own if children of the script still have it open, because they would otherwise die
+     * of SIGPIPE at their next line. That reader discards what they print and ends with the last of them. It does not
+     * depend on this process, which may end or hang long before they do. Call this after {@link #readTo}.
+     */
+    void keepOpenForChildren() throws IOException {
+        try (FileChannel reader = FileChannel.open(name, LinkOption.NOFOLLOW_LINKS)) {
             pipe.close();
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot close " + name, e);
+            if (hasWriter(reader)) {
+                startDrain();
+            }
+        } catch (NoSuchFileException e) {
+            // The host has cleaned the pipe away, so no other process can open it.
         }
     }
 
-    /** Deletes the name, once the process has its end. No other process needs it after that. */
-    void delete() {
+    /** A read ends at once if the pipe has no writer. One that still waits ends when the caller closes the reader. */
+    private static boolean hasWriter(FileChannel reader) {
+        return Threads.supplyAsync(() -> {
+                    try {
+                        return reader.read(ByteBuffer.allocate(1)) >= 0;
+                    } catch (IOException closed) {
+                        return true;
+                    }
+                })
+                .exceptionally(noThread -> true)
+                .completeOnTimeout(true, WRITER_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
+                .join();
+    }
+
+    private void startDrain() throws IOException {
+        // Opening a pipe for reading waits for a writer, and the last child may have ended by now.
+        try (var _ = FileChannel.open(name, READ, WRITE, LinkOption.NOFOLLOW_LINKS)) {
+            ProcessLauncher.userProgram(List.of("/bin/sh", "-c", DRAIN))
+                    .directory(new File("/"))
+                    .redirectInput(name.toFile())
+                    .redirectOutput(Redirect.DISCARD)
+                    .redirectError(Redirect.DISCARD)
+                    .start();
+        }
+    }
+
+    /** A process that still prints gets a signal, as with every closed pipe, unless the pipe has another reader. */
+    @Override
+    public void close() {
         try {
             Files.deleteIfExists(name);
         } catch (IOException e) {
             // The disk may be read-only by now. No name is used twice, and the file goes with its
             // folder.
+        }
+        try {
+            pipe.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot close " + name, e);
         }
     }
 }

@@ -50,7 +50,7 @@ final class PipePool {
         this.parent = parent;
     }
 
-    /** Returns an unused pipe. The caller deletes its file as soon as both ends are open. */
+    /** Returns an unused pipe. The caller deletes its file. */
     Path take() throws IOException {
         while (true) {
             Path name = stock.poll();

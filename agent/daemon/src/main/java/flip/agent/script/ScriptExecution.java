@@ -48,6 +48,16 @@ final class ScriptExecution implements Runnable {
     }
 
     /**
+     * What only some runs need.
+     *
+     * @param beforeLaunch called when the script has been found, and is about to start
+     * @param mayLeaveDaemons whether children that outlive the script may go on printing
+     */
+    record Extras(Runnable beforeLaunch, boolean mayLeaveDaemons) {
+        static final Extras NONE = new Extras(() -> {}, false);
+    }
+
+    /**
      * Variable that marks the processes of a run, even after their parents have gone. A process that clears it is left
      * to the service manager.
      */
@@ -58,7 +68,7 @@ final class ScriptExecution implements Runnable {
 
     private final ScriptRun run;
     private final Consumer<String> sink;
-    private final Runnable beforeLaunch;
+    private final Extras extras;
     private final ScriptResolver folders;
     private final PipePool pipes;
     private final ProcessThreads threads;
@@ -89,7 +99,6 @@ final class ScriptExecution implements Runnable {
     /**
      * Makes a run that waits.
      *
-     * @param beforeLaunch called when the script has been found, and is about to start
      * @param grace time between TERM and KILL, unless the caller that ends the run gives a shorter one
      * @param mark text that no other run has; it finds everything that this run started
      * @param onStuck called with the reason when the thread of this run hangs for good
@@ -97,7 +106,7 @@ final class ScriptExecution implements Runnable {
     ScriptExecution(
             ScriptRun run,
             Consumer<String> sink,
-            Runnable beforeLaunch,
+            Extras extras,
             ScriptResolver folders,
             PipePool pipes,
             ProcessThreads threads,
@@ -107,7 +116,7 @@ final class ScriptExecution implements Runnable {
             BiConsumer<ScriptExecution, String> onStuck) {
         this.run = run;
         this.sink = sink;
-        this.beforeLaunch = beforeLaunch;
+        this.extras = extras;
         this.folders = folders;
         this.pipes = pipes;
         this.threads = threads;
@@ -191,7 +200,11 @@ final class ScriptExecution implements Runnable {
 
             int exitCode = executor.execute(command, environment());
             lines.end();
-            return ended(exitCode, lines.last());
+            RunOutcome ended = ended(exitCode, lines.last());
+            if (extras.mayLeaveDaemons()) {
+                output.ifPresent(this::keepOpenForChildren);
+            }
+            return ended;
         } catch (LaunchRefusedException e) {
             return isOver()
                     ? new RunOutcome.Cancelled(Duration.ZERO)
@@ -211,6 +224,14 @@ final class ScriptExecution implements Runnable {
         } catch (IOException e) {
             sink.accept("(what this run prints is lost: %s)".formatted(e.getMessage()));
             return Optional.empty();
+        }
+    }
+
+    private void keepOpenForChildren(OutputPipe pipe) {
+        try {
+            pipe.keepOpenForChildren();
+        } catch (IOException | OutOfMemoryError e) { // The host may be out of processes or threads.
+            sink.accept("(a child in the background may die when it prints: %s)".formatted(e.getMessage()));
         }
     }
 
@@ -238,14 +259,13 @@ final class ScriptExecution implements Runnable {
             prepared.redirectInput(ProcessBuilder.Redirect.PIPE);
         }
         if (mayLaunch(run.leaseLeft().get())) {
-            beforeLaunch.run();
+            extras.beforeLaunch().run();
         }
         beginLaunch(prepared.environment());
         Process process = prepared.start();
         // Runs on another thread than the reader, because the output of the script may fill the
         // pipe.
         output.ifPresent(pipe -> Threads.onExit(process, pipe::end));
-        output.ifPresent(OutputPipe::delete);
         started(process);
         if (!run.input().isEmpty()) {
             writeInput(process);

@@ -123,16 +123,17 @@ public final class ScriptRunner implements AutoCloseable {
      *     block
      */
     public CompletableFuture<RunOutcome> run(ScriptRun run, Consumer<String> sink) {
-        return run(run, sink, () -> {});
+        return submit(execution(run, sink, ScriptExecution.Extras.NONE));
     }
 
     /**
-     * Like {@link #run(ScriptRun, Consumer)}, with a last step before the script starts.
+     * Like {@link #run}, for an {@code alive} or {@code down} script. Such a script may start a daemon, which can go on
+     * printing after the script has ended.
      *
      * @param beforeLaunch called on the thread of the run, unless it is clear by then that the script will not start
      */
-    public CompletableFuture<RunOutcome> run(ScriptRun run, Consumer<String> sink, Runnable beforeLaunch) {
-        return submit(execution(run, sink, beforeLaunch));
+    CompletableFuture<RunOutcome> runForItem(ScriptRun run, Consumer<String> sink, Runnable beforeLaunch) {
+        return submit(execution(run, sink, new ScriptExecution.Extras(beforeLaunch, true)));
     }
 
     /**
@@ -143,16 +144,16 @@ public final class ScriptRunner implements AutoCloseable {
         if (unkillableChecks.mustWait(run)) {
             return CompletableFuture.completedFuture(new RunOutcome.NotStarted(STILL_HANGS));
         }
-        ScriptExecution execution = execution(run, sink, () -> {});
+        ScriptExecution execution = execution(run, sink, ScriptExecution.Extras.NONE);
         return submit(execution)
                 .whenComplete((outcome, failure) -> unkillableChecks.ended(run, execution::hasSurvivors));
     }
 
-    private ScriptExecution execution(ScriptRun run, Consumer<String> sink, Runnable beforeLaunch) {
+    private ScriptExecution execution(ScriptRun run, Consumer<String> sink, ScriptExecution.Extras extras) {
         return new ScriptExecution(
                 run,
                 sink,
-                beforeLaunch,
+                extras,
                 run.id() == WARM_UP ? new ScriptResolver(List.of()) : folders,
                 pipes,
                 threads,

@@ -53,7 +53,7 @@ public final class StartedScripts {
     private boolean isWriting;
     private long writeBeganNanos;
 
-    /** A change of one mark. Its result says whether the disk has made it. */
+    /** A change of one mark. Its result says whether it has made a difference on the disk. */
     private record Change(boolean isStarted, CompletableFuture<Boolean> result) {}
 
     StartedScripts(Path dataDir, String boot, Executor writer) {
@@ -80,7 +80,7 @@ public final class StartedScripts {
         return Files.exists(mark(item));
     }
 
-    /** Records that the item's {@code alive} is about to begin, and returns whether the mark is on the disk now. */
+    /** Records that the item's {@code alive} is about to begin, and returns whether that has made a new mark. */
     public boolean add(DatumName item) {
         return await(submit(item, true));
     }
@@ -124,11 +124,11 @@ public final class StartedScripts {
         for (var next = beginNext(); next.isPresent(); next = beginNext()) {
             DatumName item = next.get().getKey();
             Change change = next.get().getValue();
-            boolean isWritten = write(item, change.isStarted());
+            boolean isChanged = write(item, change.isStarted());
             synchronized (this) {
                 pending.remove(item, change);
             }
-            change.result().complete(isWritten);
+            change.result().complete(isChanged);
         }
     }
 
@@ -141,16 +141,15 @@ public final class StartedScripts {
     private boolean write(DatumName item, boolean isStarted) {
         try {
             if (!isStarted) {
-                Files.deleteIfExists(mark(item));
-                return true;
+                return Files.deleteIfExists(mark(item));
             }
             boolean isFirstOfBoot = !Files.isDirectory(folder);
             Files.createDirectories(folder);
-            Files.write(mark(item), new byte[0]);
+            boolean isNew = mark(item).toFile().createNewFile();
             if (isFirstOfBoot) {
                 deleteEarlierBoots();
             }
-            return true;
+            return isNew;
         } catch (IOException e) {
             log.warn("cannot record that {} has {}: {}", item, isStarted ? "started" : "stopped", e.toString());
             return false;

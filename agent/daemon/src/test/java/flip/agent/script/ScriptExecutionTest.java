@@ -62,7 +62,7 @@ class ScriptExecutionTest {
         return new ScriptExecution(
                 run,
                 line -> {},
-                () -> {},
+                ScriptExecution.Extras.NONE,
                 new ScriptResolver(List.of(scripts.folder), this::slowly),
                 pipes,
                 threads,
