@@ -77,6 +77,7 @@ class PackageDependenciesTest {
             script      -> config disk process
             dump        ->
             driver      -> process script disk api telemetry kernel helper.io helper.driver helper.jobs
+            helper.scripts -> script driver process api config telemetry kernel helper.io
             plugins     -> api telemetry
             host        -> address api driver script config telemetry kernel helper.net
             hooks       -> script plugins config api telemetry
@@ -85,7 +86,7 @@ class PackageDependenciesTest {
             health      -> hooks driver script process helper.https
             telemetry   -> api config
             election    -> api config disk telemetry
-            runtime     -> election witness helper.jobs
+            runtime     -> election witness helper.jobs helper.scripts
             runtime     -> host api config disk driver dump health hooks net plugins script telemetry
             metrics     -> api net
             control.change  -> runtime api config net script telemetry witness
@@ -111,7 +112,7 @@ class PackageDependenciesTest {
             cli.agent   -> cli.common api config disk net
             cli.status  -> cli.common api config
             cli.events  -> cli.common api config
-            cli.release -> cli.common api config disk driver script
+            cli.release -> cli.common api config disk driver script helper.scripts
             cli.help    -> cli.common config.json
             cli.debug   -> cli.common api config dump
             cli         -> cli.common cli.demo cli.doctor cli.elect cli.init cli.migrate cli.cluster

@@ -24,6 +24,7 @@ import flip.agent.driver.DriverRegistry;
 import flip.agent.dump.PrivateFile;
 import flip.agent.dump.StepRecorder;
 import flip.agent.election.ElectionService;
+import flip.agent.helper.scripts.ScriptSupervisor;
 import flip.agent.hooks.NotifyHooks;
 import flip.agent.hooks.ProgramRunner;
 import flip.agent.host.AddressWatch;
@@ -188,7 +189,8 @@ final class Agent {
                 alertHook;
                 ConfigReconciler configReconciler = commandExecutor.configReconciler();
                 EventJournal events = new EventJournal(settings.dataDir());
-                ScriptRunner runner = new ScriptRunner(allowlist.folders())) {
+                ScriptRunner runner = new ScriptRunner(allowlist.folders());
+                ScriptSupervisor scriptSupervisor = ScriptSupervisor.of(runner, allowlist.dirs(), settings.dataDir())) {
             Events.recordIn(events);
             Events.of(EventCode.AGENT_STARTED)
                     .with("server", settings.self())
@@ -197,6 +199,7 @@ final class Agent {
                     .publish("the agent starts: flip {}", FlipVersion.ofJar());
             adminService.attach(events);
             adminService.addProblemSource(drivers::problems);
+            adminService.addProblemSource(scriptSupervisor::problems);
 
             keys.load();
             if (Boolean.getBoolean(ElectionSettings.NEW_DEV_CLUSTER)) {
@@ -208,7 +211,7 @@ final class Agent {
             LastValidFile.update(config, settings);
             CompletableFuture<?> warm = Threads.supplyAsync(runner::warmUp);
             EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, this::newNodeThread, NioIoHandler.newFactory());
-            ScriptAdapter scripts = new ScriptAdapter(runner, settings.dataDir());
+            ScriptAdapter scripts = new ScriptAdapter(runner, scriptSupervisor, settings.dataDir());
             NodeServices nodeServices = new NodeServices(
                     clusterSpecs,
                     scripts,

@@ -74,7 +74,7 @@ final class CrashScenarios {
                 .runs(20)
                 .besideKeepalived()
                 .settling(SettleLimit.RESTART)
-                .allowing(CrashScenarios::unlessDriven);
+                .allowing(CrashScenarios::unlessHelped);
         for (Setup setup : List.of(Setup.FREEZE_DRIVER, Setup.STOP_DRIVER)) {
             scenario.wanting(setup, Requirement.worst(Metric.GIVEN_UP, 20))
                     .wanting(setup, Requirement.median(Metric.REPLACED, 60))
@@ -85,9 +85,9 @@ final class CrashScenarios {
                 testbed -> testbed.subject().start(testbed.owner().name())));
     }
 
-    /** Allowance for a dead or paused agent. What its scripts acquired stays. */
-    static AllowedOverlap unlessDriven(Setup setup) {
-        return setup.isDriven() ? AllowedOverlap.NOTHING : AllowedOverlap.UNTIL_IT_RUNS;
+    /** Allowance for a dead or paused agent. What its scripts acquired under the freeze policy stays. */
+    static AllowedOverlap unlessHelped(Setup setup) {
+        return setup.isDriven() || setup.isStop() ? AllowedOverlap.NOTHING : AllowedOverlap.UNTIL_IT_RUNS;
     }
 
     private static FaultScenario bothKilled(Scale scale) {

@@ -24,7 +24,7 @@ final class PauseScenarios {
                         "agent stopped", "The owner's agent is paused (SIGSTOP) until others have taken" + " over.")
                 .timings(scale.timings())
                 .besideKeepalived()
-                .allowing(CrashScenarios::unlessDriven)
+                .allowing(CrashScenarios::unlessHelped)
                 .fault(untilReplaced(AGENT)));
         scenarios.add(driverStopped(scale));
         scenarios.add(FaultScenario.named(

@@ -78,6 +78,7 @@ public enum ProblemCode {
     PLUGIN_FAILED(Severity.ERROR),
     WATCH_FAILED(Severity.WARNING),
     LINGER_UNAVAILABLE(Severity.WARNING),
+    SCRIPT_HELPER_MISSING(Severity.WARNING),
 
     // Configuration and keys.
     CONFIG_DRIFT(Severity.NOTICE),

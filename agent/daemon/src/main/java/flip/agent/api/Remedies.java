@@ -159,6 +159,9 @@ public final class Remedies {
             case LINGER_UNAVAILABLE ->
                 "Run `flip doctor` to see which kernel module this host lacks, or remove \"linger\". Until then, a"
                         + " planned move to or from this server works, but resets the open connections.";
+            case SCRIPT_HELPER_MISSING ->
+                "Repair the cause that the message names, and flip starts the script helper by itself. Until then, the"
+                        + " agent runs the scripts.";
             case CONFIG_DRIFT ->
                 "Run `flip config --diff` to see the differences. Then either overwrite the file with the active"
                         + " configuration (`flip config --save`), or apply the file to the cluster (`flip apply`).";

@@ -314,14 +314,15 @@ public record StatusReport(
     /**
      * Protection of one system on this server, for the case that the agent is killed.
      *
-     * @param driver that then releases the data by itself. Empty with scripts: the data then stay until `flip release`
-     *     runs
+     * @param driver that then releases the data by itself. Empty with scripts
      * @param lastWill whether the driver can send a last will
      * @param kernelLease what makes the kernel stop the service when the lease ends: {@code nftables}. {@code none} if
      *     it is configured but missing; empty if it is not configured. {@code unknown} while data are held with former
      *     settings. {@code partly} if a config turns it off for some data
+     * @param scriptHelper whether the script helper runs {@code down}. Otherwise what scripts have acquired stays until
+     *     `flip release` runs
      */
-    public record LayersReport(String driver, boolean lastWill, String kernelLease) {
+    public record LayersReport(String driver, boolean lastWill, String kernelLease, boolean scriptHelper) {
         /** The kernel lease is configured, but the driver has none. */
         public static final String NONE = "none";
 
@@ -330,9 +331,6 @@ public record StatusReport(
 
         /** Only some data of the system have a kernel lease. */
         public static final String PARTLY = "partly";
-
-        /** Report of a system that begins with no driver, and so has none of these protections. */
-        public static final LayersReport WITHOUT_DRIVER = new LayersReport("", false, "");
     }
 
     /**

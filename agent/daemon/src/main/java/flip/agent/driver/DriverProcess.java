@@ -86,10 +86,10 @@ public final class DriverProcess {
     /**
      * Starts a program in a folder, in a session of its own where the host has {@code setsid}.
      *
-     * @param lock file that the process should lock
+     * @param lock file that the process should lock, which becomes its last argument
      */
-    static DriverProcess start(Path file, Optional<Path> lock, Path folder) throws IOException {
-        List<String> command = new ArrayList<>(List.of(file.toString()));
+    static DriverProcess start(List<String> program, Optional<Path> lock, Path folder) throws IOException {
+        List<String> command = new ArrayList<>(program);
         lock.ifPresent(each -> command.add(each.toString()));
         ProcessBuilder builder =
                 inOwnSession(command, HelperLauncher.environment()).directory(folder.toFile());
@@ -129,7 +129,7 @@ public final class DriverProcess {
         return Threads.create("flip-driver-" + name, task);
     }
 
-    long pid() {
+    public long pid() {
         return process.pid();
     }
 
@@ -184,7 +184,7 @@ public final class DriverProcess {
         }
     }
 
-    boolean awaitEnd(long millis) throws InterruptedException {
+    public boolean awaitEnd(long millis) throws InterruptedException {
         return process.waitFor(millis, TimeUnit.MILLISECONDS);
     }
 

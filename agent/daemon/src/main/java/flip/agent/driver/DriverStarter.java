@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -50,18 +51,32 @@ public final class DriverStarter {
      */
     DriverProcess startDriver() throws IOException {
         Path file = program(); // Before the lock, so that a name without a program leaves no file.
+        return startLocked(List.of(file.toString()));
+    }
+
+    /** Starts a part of flip's helper, which locks a file of its own. Throws as {@link #startDriver} does. */
+    public DriverProcess startHelper(String part) throws IOException {
+        return startLocked(HelperLauncher.command(part));
+    }
+
+    private DriverProcess startLocked(List<String> command) throws IOException {
         Path lock;
         try {
             lock = lock();
         } catch (IOException e) {
             throw new IOException("cannot create its lock file: " + e.getMessage(), e);
         }
-        return start(file, Optional.of(lock));
+        return start(command, Optional.of(lock));
+    }
+
+    /** Returns the usual lock file of the program with this name. */
+    public static Path lockIn(Path dataDir, String name) {
+        return dataDir.resolve(fileName(name));
     }
 
     /** Starts a program that locks nothing. Throws as {@link #startDriver} does. */
     public DriverProcess startUnlocked() throws IOException {
-        return start(program(), Optional.empty());
+        return start(List.of(program().toString()), Optional.empty());
     }
 
     /** Starts the watch. The shipped one runs inside the address driver, if there is one. */
@@ -79,13 +94,13 @@ public final class DriverStarter {
         return ((Found.Script) found).file();
     }
 
-    private DriverProcess start(Path file, Optional<Path> lock) throws IOException {
+    private DriverProcess start(List<String> command, Optional<Path> lock) throws IOException {
         // Never the folder of a temporary lock: jobs inherit it, and may load code from there.
         Path folder = Files.isDirectory(dataDir) ? dataDir : Path.of("/");
         try {
-            return DriverProcess.start(file, lock, folder);
+            return DriverProcess.start(command, lock, folder);
         } catch (IOException e) {
-            throw new IOException(StartFailure.sentence(file, folder, e), e);
+            throw new IOException(StartFailure.sentence(Path.of(command.getFirst()), folder, e), e);
         }
     }
 
@@ -97,7 +112,7 @@ public final class DriverStarter {
         if (temporaryLock.filter(DriverStarter::isStillOurs).isPresent()) {
             return temporaryLock.get();
         }
-        Path lock = dataDir.resolve(fileName(name));
+        Path lock = lockIn(dataDir, name);
         requireOwn(lock);
         try {
             if (!Files.exists(lock)) {

@@ -10,6 +10,8 @@ final class LeaseTracker {
     private final Supplier<Moment> leaseUntil;
     private volatile Supplier<Duration> left = () -> Duration.ZERO;
 
+    private Moment until = Moment.NEVER;
+
     LeaseTracker(AgentClock clock, Supplier<Moment> leaseUntil) {
         this.clock = clock;
         this.leaseUntil = leaseUntil;
@@ -17,7 +19,13 @@ final class LeaseTracker {
 
     /** Reads the lease anew. Only on the event loop. */
     void refresh() {
-        left = clock.left(leaseUntil.get());
+        until = leaseUntil.get();
+        left = clock.left(until);
+    }
+
+    /** End of the lease as of the last {@link #refresh}. Only on the event loop. */
+    Moment until() {
+        return until;
     }
 
     /** Time left as of the last {@link #refresh}; not positive without a lease. Any thread may call this. */

@@ -152,7 +152,7 @@ public final class NodeLoop {
         WatchAdapter watch = new WatchAdapter(
                 services.watch(), settings, clock, node::leaseUntil, this::submitHostEvent, this::execute);
         servedAddresses = new ServedAddressesFile(settings.dataDir());
-        RunDispatcher runs = new RunDispatcher(node, input, services, drivers, watch, lease, servedAddresses);
+        RunDispatcher runs = new RunDispatcher(settings, node, input, services, drivers, watch, lease, servedAddresses);
         links = new LinkProber(settings, input, endpoint, loop);
         slowReleases = new SlowReleases(settings.dataDir());
         host = new HostAdapter(settings, endpoint::address, node, input, clock, services, links, watch::holds);

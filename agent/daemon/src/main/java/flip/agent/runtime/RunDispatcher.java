@@ -1,9 +1,12 @@
 package flip.agent.runtime;
 
+import flip.agent.config.value.Settings;
 import flip.agent.host.DuplicateAddressDetector;
 import flip.agent.os.Latency;
 import flip.agent.os.Threads;
 import flip.agent.script.ScriptResolver.Found;
+import flip.membership.protocol.Moment;
+import flip.membership.protocol.ServerId;
 import flip.systems.Node;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ResourceAgent;
@@ -36,6 +39,7 @@ final class RunDispatcher implements NodeAdapter {
     /** Runs that wait for an answer. */
     private final Set<Long> waiting = new HashSet<>();
 
+    private final ServerId self;
     private final NodeInput loop;
     private final NodeServices services;
     private final DriverAdapter drivers;
@@ -46,7 +50,16 @@ final class RunDispatcher implements NodeAdapter {
     private final DuplicateAddressDetector duplicateDetector;
     private final BooleanSupplier isUp;
 
+    /** The end of the lease that the scripts know. */
+    private Moment scriptLease = Moment.NEVER;
+
+    /**
+     * The time that an {@code alive} gets to end when the lease is over: a quarter of the guard, as the node gives it.
+     */
+    private Duration grace = Duration.ZERO;
+
     RunDispatcher(
+            Settings settings,
             Node node,
             NodeInput loop,
             NodeServices services,
@@ -54,6 +67,7 @@ final class RunDispatcher implements NodeAdapter {
             WatchAdapter watch,
             LeaseTracker lease,
             ServedAddressesFile servedFile) {
+        this.self = settings.self();
         this.loop = loop;
         this.services = services;
         this.drivers = drivers;
@@ -64,11 +78,18 @@ final class RunDispatcher implements NodeAdapter {
         this.served = new ServedAddresses(servedFile.memory());
         this.duplicateDetector = new DuplicateAddressDetector(
                 services.watch(), served, () -> node.view().clusterId(), node::held);
+        useForScripts(settings.clusterSpec());
     }
 
     @Override
     public void use(ClusterSpec inForce) {
         duplicateDetector.use(inForce);
+        useForScripts(inForce);
+    }
+
+    private void useForScripts(ClusterSpec clusterSpec) {
+        grace = clusterSpec.configuration().timing().guard().dividedBy(4);
+        services.scripts().use(clusterSpec, self);
     }
 
     @Override
@@ -82,6 +103,14 @@ final class RunDispatcher implements NodeAdapter {
         // A server that returns may be given its data before the next timer.
         if (!isUp.getAsBoolean()) {
             duplicateDetector.refresh();
+        }
+        renewScriptLease();
+    }
+
+    private void renewScriptLease() {
+        if (!lease.until().equals(scriptLease)) {
+            scriptLease = lease.until();
+            services.scripts().renew(lease::remaining, grace);
         }
     }
 
@@ -150,7 +179,8 @@ final class RunDispatcher implements NodeAdapter {
             drivers.run(run, timed, loop::submit);
         } else {
             lease.refresh(); // The lease may have begun in this very step.
-            services.scripts().run(watch.beforeScript(run), lease::remaining, timed);
+            renewScriptLease();
+            services.scripts().run(watch.beforeScript(run), lease::remaining, timed, loop::submit);
         }
     }
 

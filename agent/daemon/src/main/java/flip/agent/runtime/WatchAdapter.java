@@ -30,6 +30,9 @@ import java.util.function.Supplier;
  * may have the addresses, and its clients must not be drawn away. Only on the event loop.
  */
 final class WatchAdapter implements NodeAdapter {
+    /** Variable that tells an {@code alive} script that the watch announces its address. */
+    static final String ANNOUNCED = "FLIP_ANNOUNCED";
+
     /**
      * A lease that grew by less is not passed on. This must stay well below the time for which the watch awaits an
      * answer, or it could remove an address before the lease is really over.
@@ -197,7 +200,7 @@ final class WatchAdapter implements NodeAdapter {
      */
     Run beforeScript(Run run) {
         return alives.containsKey(run.id()) && watch.expect(run.system(), run.datum(), configOf(run))
-                ? run.withVariable("FLIP_ANNOUNCED", "1")
+                ? run.withVariable(ANNOUNCED, "1")
                 : run;
     }
 

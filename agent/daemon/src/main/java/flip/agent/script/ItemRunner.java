@@ -31,13 +31,16 @@ public final class ItemRunner {
         };
         return runner.runForItem(run, sink, beforeLaunch)
                 .exceptionally(fault -> new RunOutcome.Failed(Duration.ZERO, "the run failed inside flip: " + fault))
-                .thenApply(outcome -> {
-                    boolean hasStopped = run.releases() && outcome instanceof RunOutcome.Succeeded;
-                    if (hasStopped || (isNewlyMarked.get() && !hasBegun(outcome))) {
-                        started.remove(item);
-                    }
-                    return outcome;
-                });
+                // The caller must not wait for the disk, even if the run has already ended.
+                .thenApplyAsync(
+                        outcome -> {
+                            boolean hasStopped = run.releases() && outcome instanceof RunOutcome.Succeeded;
+                            if (hasStopped || (isNewlyMarked.get() && !hasBegun(outcome))) {
+                                started.remove(item);
+                            }
+                            return outcome;
+                        },
+                        runner.threads()::startOrRun);
     }
 
     /** Returns whether a run of this runner may have started its script. */

@@ -305,6 +305,11 @@ public final class ProgramAllowlist {
         return reasons;
     }
 
+    /** The folders of {@link #folders}, which stay the same until a restart. */
+    public ScriptsDirs dirs() {
+        return offer.dirs();
+    }
+
     /** The search that finds these programs, and no others. It follows each reload. */
     public ScriptResolver folders() {
         return new ScriptResolver(offer.dirs().folders(), offer.dirs()::trusts, this::offers);

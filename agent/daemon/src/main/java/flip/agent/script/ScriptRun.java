@@ -73,6 +73,21 @@ public record ScriptRun(
         this(id, script, arguments, environment, workingDirectory, timeLimit, releases, leaseLeft, Optional.empty());
     }
 
+    /** Returns this run with another id and lease. */
+    public ScriptRun with(long otherId, Supplier<Duration> otherLease) {
+        return new ScriptRun(
+                otherId,
+                script,
+                arguments,
+                environment,
+                workingDirectory,
+                timeLimit,
+                releases,
+                otherLease,
+                user,
+                input);
+    }
+
     /** Returns whether the other run is the same command for the same entry of the same system. */
     boolean isRepeatedBy(ScriptRun other) {
         return script.equals(other.script)

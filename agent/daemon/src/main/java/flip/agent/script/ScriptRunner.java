@@ -57,7 +57,7 @@ public final class ScriptRunner implements AutoCloseable {
     private final ProcessThreads threads;
     private final HostProcesses processes;
     private final PipePool pipes;
-    private final String markPrefix = Long.toHexString(new SecureRandom().nextLong());
+    private String markPrefix = newMarkPrefix();
 
     private final UnkillableChecks unkillableChecks = new UnkillableChecks(Ticker.systemTicker());
 
@@ -104,6 +104,28 @@ public final class ScriptRunner implements AutoCloseable {
         ScriptRunner runner = new ScriptRunner(folders);
         runner.others = new RunQueue(MAX_RELEASING);
         return runner;
+    }
+
+    /** Runner whose runs another process can find, by their {@link #mark}. */
+    public static ScriptRunner withMarks(ScriptResolver folders, String markPrefix) {
+        ScriptRunner runner = new ScriptRunner(folders);
+        runner.markPrefix = markPrefix;
+        return runner;
+    }
+
+    /** Returns a beginning for marks that no other runner has. */
+    public static String newMarkPrefix() {
+        return Long.toHexString(new SecureRandom().nextLong());
+    }
+
+    /** Returns the value of {@code FLIP_RUN} in all processes of a run. */
+    public static String mark(String markPrefix, long run) {
+        return markPrefix + "-" + run;
+    }
+
+    /** Returns the threads of this runner, which end with it. */
+    public ProcessThreads threads() {
+        return threads;
     }
 
     /** Finds the script that a run of that name would start. */
@@ -159,7 +181,7 @@ public final class ScriptRunner implements AutoCloseable {
                 threads,
                 processes,
                 grace,
-                markPrefix + "-" + run.id(),
+                mark(markPrefix, run.id()),
                 this::onStuck);
     }
 
@@ -220,7 +242,7 @@ public final class ScriptRunner implements AutoCloseable {
     /** Kills what these runs have left in the background. */
     public void killChildren(List<Long> runs) {
         processes
-                .marked(runs.stream().map(id -> markPrefix + "-" + id).toList())
+                .marked(runs.stream().map(id -> mark(markPrefix, id)).toList())
                 .forEach(ProcessHandle::destroyForcibly);
     }
 
@@ -304,7 +326,7 @@ public final class ScriptRunner implements AutoCloseable {
     }
 
     /** Returns a search for the processes of runs. */
-    static HostProcesses hostProcesses() {
+    public static HostProcesses hostProcesses() {
         return new HostProcesses(ScriptExecution.MARK_VARIABLE, LoggerFactory.getLogger(ScriptRunner.class)::warn);
     }
 }

@@ -102,8 +102,8 @@ public final class Reports {
                         "ip_driver",
                         new DriverReport("gone", 3_000, 0, "", false, "driver ip_driver has ended, with exit code 1")),
                 Map.of(
-                        "ip", new LayersReport("ip_driver", false, "none"),
-                        "jobs", new LayersReport("", false, "")),
+                        "ip", new LayersReport("ip_driver", false, "none", false),
+                        "jobs", new LayersReport("", false, "", false)),
                 Map.of("datagram_sent", 12L),
                 new StatusReport.Disk(0, ""),
                 ElectionReport.NONE,

@@ -14,6 +14,7 @@ import flip.agent.disk.StateFile;
 import flip.agent.driver.DriverRegistry;
 import flip.agent.dump.StepRecorder;
 import flip.agent.election.ElectionService;
+import flip.agent.helper.scripts.ScriptSupervisor;
 import flip.agent.hooks.NotifyHooks;
 import flip.agent.hooks.ProgramRunner;
 import flip.agent.host.AddressWatch;
@@ -123,6 +124,9 @@ public final class SingleNodeFixture {
                 new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("flip-node"), NioIoHandler.newFactory());
         try (StateFile file = StateFile.open(folder.resolve("data"));
                 ScriptRunner runner = new ScriptRunner(scripts);
+                ScriptSupervisor withoutHelper = new ScriptSupervisor(runner, settings.scriptsDirs(), folder, () -> {
+                    throw new IOException("this node runs its scripts itself");
+                });
                 EventJournal journal = new EventJournal(folder.resolve("data"));
                 ElectionService elections = new ElectionService(settings.self(), () -> {}, view -> {}, broken::add);
                 DriverRegistry drivers = new DriverRegistry(new ScriptResolver(List.of(folder)), folder);
@@ -132,7 +136,7 @@ public final class SingleNodeFixture {
             ProgramRunner programs = ProgramRunner.ofFile(settings, file());
             NodeServices nodeServices = new NodeServices(
                     clusterSpecs(settings),
-                    new ScriptAdapter(runner, folder),
+                    new ScriptAdapter(runner, withoutHelper, folder),
                     drivers,
                     watch,
                     programs,

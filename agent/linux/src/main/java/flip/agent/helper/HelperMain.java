@@ -109,6 +109,6 @@ public final class HelperMain {
         if (arguments.size() == 2 && arguments.get(0).equals("elect")) {
             return JobSupervisor.serveCandidate(kernel, arguments.get(1));
         }
-        throw new IOException("usage: flip helper driver LOCK_FILE | watch | jobs LOCK_FILE");
+        throw new IOException("usage: flip helper driver LOCK_FILE | watch | jobs LOCK_FILE | scripts LOCK_FILE");
     }
 }

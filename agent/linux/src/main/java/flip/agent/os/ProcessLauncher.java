@@ -41,6 +41,9 @@ public final class ProcessLauncher {
 
     private static final Set<String> NOTIFY_VARIABLES = Set.of("NOTIFY_SOCKET", "WATCHDOG_PID", "WATCHDOG_USEC");
 
+    /** Prefix of the variables that {@code bin/flip} hides from the Java of a helper. */
+    public static final String SAVED = "FLIP_SAVED_";
+
     private ProcessLauncher() {}
 
     /**
@@ -62,10 +65,15 @@ public final class ProcessLauncher {
 
     /**
      * Prepares a script or a driver. It inherits no {@code FLIP_} variable, and none of systemd's notifications,
-     * because it would take those for its own.
+     * because it would take those for its own. It gets the agent's options for Java even if a helper starts it.
      */
     public static ProcessBuilder userProgram(List<String> command) {
         ProcessBuilder builder = new ProcessBuilder(new ArrayList<>(command));
+        System.getenv().forEach((name, value) -> {
+            if (name.startsWith(SAVED)) {
+                builder.environment().put(name.substring(SAVED.length()), value);
+            }
+        });
         builder.environment().keySet().removeIf(name -> name.startsWith("FLIP_"));
         builder.environment().keySet().removeAll(NOTIFY_VARIABLES);
         builder.environment().putIfAbsent("PATH", DEFAULT_PATH);

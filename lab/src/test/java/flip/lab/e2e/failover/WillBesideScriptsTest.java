@@ -23,7 +23,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * A last will says that nothing is held. A driver that holds only some of the data must not send one. Scripts may hold
- * the others, and these stay when the agent is killed. Nobody may acquire them before its lease is over.
+ * the others, and these are not gone when the driver has released its own. Nobody may acquire them before its lease is
+ * over.
  */
 @NeedsNamespaces
 class WillBesideScriptsTest {

@@ -214,13 +214,13 @@ class StepsClusterTest {
 
         fixture.agents().agent("h1").kill();
         awaitHeldBy("h2");
+        assertThat(journal()).containsOnlyOnce("h1 down cut_off");
         assertThat(fixture.agents().release("h1")).isZero();
-        assertThat(journal()).contains("h1 down cleanup without address");
 
         clearJournal();
         fixture.agents().agent("h2").kill();
         fixture.agents().start("h2");
-        awaitJournal("h2 down cleanup", "h2 alive with address", "h2 job starts");
+        awaitJournal("h2 down cut_off", "h2 down cleanup", "h2 alive with address", "h2 job starts");
     }
 
     @Test

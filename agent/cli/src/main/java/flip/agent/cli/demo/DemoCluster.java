@@ -40,6 +40,9 @@ final class DemoCluster implements AutoCloseable {
             while read -r _; do :; done
             kill -9 $!
             wait
+            # The script helper still writes to the folder, which may be deleted next.
+            lock=$folder/data/flip%2Fscripts.lock
+            [ ! -e "$lock" ] || flock -w 2 "$lock" true
             """;
 
     private final Path launcher;

@@ -87,9 +87,11 @@ final class SystemsCheck {
 
     private Finding checkCleanup(SystemSpec spec) {
         String check = "system " + spec.name();
+        String down = spec.policy() == SystemSpec.NoQuorumPolicy.STOP
+                ? "the script helper runs \"down\" if the agent is killed or hangs"
+                : "\"down\" does not run until `flip release` if the agent is killed";
         if (!(spec.firstStep() instanceof ResourceAgent.Driver driver)) {
-            String found =
-                    "is held by scripts, so if the agent is killed, nothing is released until `flip release` runs";
+            String found = "is held by scripts, and " + down;
             return WatchedAddresses.isBuiltIn(spec)
                     ? Finding.warn(check, found, "use \"driver\": \"ip_driver\" instead of \"alive\" and \"down\"")
                     : Finding.ok(check, found);
@@ -97,7 +99,7 @@ final class SystemsCheck {
         String found = "is held by driver "
                 + driver.named()
                 + ", which releases it when the agent dies"
-                + (spec.has(Step.SCRIPTS) ? "; its \"down\" script does not run until `flip release`" : "");
+                + (spec.has(Step.SCRIPTS) ? "; " + down : "");
         Optional<DriverReport> report =
                 agent.flatMap(it -> Optional.ofNullable(it.drivers().get(driver.named())));
         if (report.isEmpty()) {

@@ -6,13 +6,13 @@ import com.google.common.collect.Multimaps;
 import com.google.common.collect.Table;
 import flip.agent.driver.DriverRegistry;
 import flip.agent.driver.DriverTimeouts;
+import flip.agent.helper.scripts.FormerHelper;
 import flip.agent.os.Threads;
 import flip.agent.script.ScriptRun;
 import flip.agent.script.ScriptRunner;
 import flip.agent.script.StartedScripts;
 import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.Datum;
-import flip.systems.catalog.DatumName;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
@@ -43,6 +43,7 @@ final class ReleaseRuns implements AutoCloseable {
     private final DriverRegistry drivers;
     private final ReleaseList list;
     private final StartedScripts started;
+    private final FormerHelper helper;
     private final Path workingDirectory;
     private final AtomicLong runs = new AtomicLong();
     private final Table<String, Step, ExecutorService> executors = HashBasedTable.create();
@@ -54,6 +55,7 @@ final class ReleaseRuns implements AutoCloseable {
 
         Path dataDir = list.releaseTarget().dataDir();
         this.started = StartedScripts.in(dataDir);
+        this.helper = FormerHelper.in(dataDir);
         this.workingDirectory = Files.isDirectory(dataDir) ? dataDir : Path.of("/");
     }
 
@@ -93,12 +95,28 @@ final class ReleaseRuns implements AutoCloseable {
         CompletableFuture<Optional<String>> failure = CompletableFuture.completedFuture(Optional.empty());
         for (Step step : Step.values()) {
             if (variants.stream().anyMatch(it -> it.spec().has(step))) {
+                ExecutorService executor = executor(system, step);
                 failure = failure.thenCombine(
-                        CompletableFuture.supplyAsync(() -> release(variants, step, sink), executor(system, step)),
+                        outcomeInHelper(variants, step)
+                                .thenApplyAsync(
+                                        known -> known.isPresent()
+                                                ? failure(known.get())
+                                                : release(variants, step, sink),
+                                        executor),
                         (first, second) -> first.or(() -> second));
             }
         }
         return failure;
+    }
+
+    /**
+     * Waits for the {@code down} that the agent's script helper runs after the agent's end, if any. Repeating one that
+     * has failed is left to the next agent, which the other servers should hear again soon.
+     */
+    private CompletableFuture<Optional<RunOutcome>> outcomeInHelper(Collection<ConfiguredDatum> variants, Step step) {
+        return step == Step.SCRIPTS
+                ? helper.whenDoneWith(variants.iterator().next().name())
+                : CompletableFuture.completedFuture(Optional.empty());
     }
 
     /** Releases a step in each way in which it may have been acquired. */
@@ -115,8 +133,7 @@ final class ReleaseRuns implements AutoCloseable {
             }
         }
         if (step == Step.SCRIPTS && failure.isEmpty()) {
-            ConfiguredDatum any = variants.iterator().next();
-            started.remove(new DatumName(any.spec().name(), any.datum().id()));
+            started.remove(variants.iterator().next().name());
         }
         return failure;
     }

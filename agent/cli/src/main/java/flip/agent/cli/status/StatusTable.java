@@ -381,9 +381,18 @@ public final class StatusTable {
                     state(driver),
                     driver != null && driver.hasLastWill() ? "handed over" : "-",
                     lease(layers),
-                    scripts ? textColors.warning("stays until `flip release`") : "released by the driver");
+                    whenKilled(layers));
         });
         return table;
+    }
+
+    private String whenKilled(LayersReport layers) {
+        if (!layers.driver().isEmpty()) {
+            return "released by the driver";
+        }
+        return layers.scriptHelper()
+                ? "released by the script helper"
+                : textColors.warning("stays until `flip release`");
     }
 
     private String state(@Nullable DriverReport driver) {

@@ -6,6 +6,7 @@ import flip.agent.api.StatusReport.LayersReport;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
 import java.util.List;
 import java.util.Map;
@@ -14,8 +15,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Protection of each system when the agent is killed or hangs. The driver releases the data. The kernel stops the
- * service when the lease ends.
+ * Protection of each system when the agent is killed or hangs. The driver or the script helper releases the data. The
+ * kernel stops the service when the lease ends.
  */
 final class SafetyLayers {
     private static final String KERNEL_LEASE = "kernel_lease";
@@ -40,8 +41,9 @@ final class SafetyLayers {
     }
 
     private static LayersReport of(SystemSpec spec, Map<String, DriverReport> drivers, boolean outdated) {
+        boolean hasHelper = spec.has(Step.SCRIPTS) && spec.policy() == SystemSpec.NoQuorumPolicy.STOP;
         if (!(spec.firstStep() instanceof ResourceAgent.Driver driver)) {
-            return LayersReport.WITHOUT_DRIVER;
+            return new LayersReport("", false, "", hasHelper);
         }
         List<String> words = Optional.ofNullable(drivers.get(driver.named()))
                 .map(report -> WORDS.splitToList(report.words()))
@@ -52,7 +54,10 @@ final class SafetyLayers {
                 .findFirst()
                 .orElse("");
         return new LayersReport(
-                driver.named(), words.contains("will") && spec.steps().size() == 1, inForce(lease, spec, outdated));
+                driver.named(),
+                words.contains("will") && spec.steps().size() == 1,
+                inForce(lease, spec, outdated),
+                hasHelper);
     }
 
     /** Kernel lease that the data have, if their driver offers this one. */

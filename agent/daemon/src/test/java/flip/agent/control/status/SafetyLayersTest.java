@@ -22,7 +22,7 @@ class SafetyLayersTest {
                                "a": {"ip": "127.0.0.1", "port": 1, "systems": ["s", "d", "k"]},
                                "b": {"ip": "127.0.0.1", "port": 2, "systems": ["e"], "voter": false}},
                              "cluster": {"system": {
-                               "s": {"alive": "up", "down": "down", "data": ["1"]},
+                               "s": {"alive": "up", "down": "down", "no_quorum_policy": "stop", "data": ["1"]},
                                "d": {"driver": "ip_driver", "kernel_lease": false, "data": ["2"]},
                                "e": {"driver": "ip_driver", "data": ["3"]},
                                "k": {"driver": "ip_driver", "kernel_lease": true, "data": ["4"]}}}}
@@ -32,23 +32,23 @@ class SafetyLayersTest {
     void eachSystemCarriedHereHasWhatItsDriverReports() {
         assertThat(SafetyLayers.of(CATALOG, SELF, saying("will kernel_lease=nftables more"), Set.of()))
                 .isEqualTo(Map.of(
-                        "s", new LayersReport("", false, ""),
-                        "d", new LayersReport("ip_driver", true, ""),
-                        "k", new LayersReport("ip_driver", true, "nftables")));
+                        "s", new LayersReport("", false, "", true),
+                        "d", new LayersReport("ip_driver", true, "", false),
+                        "k", new LayersReport("ip_driver", true, "nftables", false)));
     }
 
     @Test
     void aMissingKernelLeaseIsReportedAsNone() {
         assertThat(SafetyLayers.of(CATALOG, SELF, saying("kernel_lease=none"), Set.of("k"))
                         .get("k"))
-                .isEqualTo(new LayersReport("ip_driver", false, LayersReport.NONE));
+                .isEqualTo(new LayersReport("ip_driver", false, LayersReport.NONE, false));
     }
 
     @Test
     void theKernelLeaseOfDataWithFormerSettingsIsUnknown() {
         assertThat(SafetyLayers.of(CATALOG, SELF, saying("kernel_lease=nftables"), Set.of("d", "k")))
-                .containsEntry("k", new LayersReport("ip_driver", false, LayersReport.UNKNOWN))
-                .containsEntry("d", new LayersReport("ip_driver", false, ""));
+                .containsEntry("k", new LayersReport("ip_driver", false, LayersReport.UNKNOWN, false))
+                .containsEntry("d", new LayersReport("ip_driver", false, "", false));
     }
 
     @ParameterizedTest
@@ -67,13 +67,13 @@ class SafetyLayersTest {
         ClusterSpec clusterSpec = new AgreedSpecReader(SELF).read(text);
 
         assertThat(SafetyLayers.of(clusterSpec, SELF, saying("kernel_lease=nftables"), Set.of()))
-                .containsEntry("k", new LayersReport("ip_driver", false, shown));
+                .containsEntry("k", new LayersReport("ip_driver", false, shown, false));
     }
 
     @Test
     void nothingIsInForceBeforeTheDriverSaysHello() {
         assertThat(SafetyLayers.of(CATALOG, SELF, Map.of(), Set.of()).get("k"))
-                .isEqualTo(new LayersReport("ip_driver", false, ""));
+                .isEqualTo(new LayersReport("ip_driver", false, "", false));
     }
 
     private static Map<String, DriverReport> saying(String words) {

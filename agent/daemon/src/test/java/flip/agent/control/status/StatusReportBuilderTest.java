@@ -237,9 +237,9 @@ class StatusReportBuilderTest {
                 "needless", new DriverReport("gone", 1, 0, "", false, ""),
                 "needed", new DriverReport("starting", 1, 2, "", false, "it waits"));
         layers = Map.of(
-                "a", new LayersReport("ready", true, "nftables"),
-                "b", new LayersReport("needed", false, ""),
-                "c", new LayersReport("", false, ""));
+                "a", new LayersReport("ready", true, "nftables", false),
+                "b", new LayersReport("needed", false, "", false),
+                "c", new LayersReport("", false, "", false));
 
         StatusReport report = report();
 
@@ -253,7 +253,7 @@ class StatusReportBuilderTest {
     @Test
     void aMissingKernelLeaseIsAProblem() {
         drivers = Map.of("d", new DriverReport("ready", 1, 2, "kernel_lease=none", false, ""));
-        layers = Map.of("ip", new LayersReport("d", false, LayersReport.NONE));
+        layers = Map.of("ip", new LayersReport("d", false, LayersReport.NONE, false));
 
         assertThat(report().problems())
                 .extracting(Problem::message)
@@ -694,7 +694,7 @@ class StatusReportBuilderTest {
     @CsvSource({"DRIVER_FAILED, driver_not_ready -unfit", "NO_INTERFACE, unfit driver_not_ready"})
     void anUnfitServerIsAnEffectOfItsDriverOnlyIfThatIsTheDefect(HostFacts.Kind defect, String tree) {
         drivers = Map.of("d", new DriverReport("gone", 1, 0, "", false, "it has ended"));
-        layers = Map.of("mail", new LayersReport("d", false, ""));
+        layers = Map.of("mail", new LayersReport("d", false, "", false));
         becomes(SELF, Fitness.UNFIT, "mail");
         hostDefects = List.of(new HostFacts.Defect("mail", defect, REASON));
 

@@ -80,7 +80,7 @@ public final class DriverLock implements AutoCloseable {
         while (!tryAcquire()) {
             if (!kernel.now().isBefore(nextReport)) {
                 nextReport = kernel.now().plus(WAITING_PERIOD);
-                agent.send("waiting", Long.toString(holder()));
+                agent.send("waiting", Long.toString(holder(path)));
             }
             agent.flush();
             agent.readAhead();
@@ -126,7 +126,7 @@ public final class DriverLock implements AutoCloseable {
     }
 
     /** Returns the process id in the file if that process has the file open, and otherwise 0. */
-    private long holder() {
+    public static long holder(Path path) {
         try (InputStream content = Files.newInputStream(path)) {
             long pid = Long.parseLong(new String(content.readNBytes(MAX_PID_BYTES), UTF_8).strip());
             try (DirectoryStream<Path> open = Files.newDirectoryStream(

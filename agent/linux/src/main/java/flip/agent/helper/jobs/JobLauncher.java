@@ -1,5 +1,7 @@
 package flip.agent.helper.jobs;
 
+import static flip.agent.os.ProcessLauncher.SAVED;
+
 import flip.agent.helper.io.Log;
 import flip.agent.kernel.ErrnoException;
 import flip.agent.kernel.Kernel;
@@ -23,9 +25,6 @@ import java.util.regex.Pattern;
  * which waits at a gate: a pipe. It becomes the program only when it has its {@link KillPipe} and its cgroup.
  */
 final class JobLauncher {
-    /** Variables that {@code bin/flip} hides from this JVM have this prefix. */
-    private static final String SAVED = "FLIP_SAVED_";
-
     private static final Pattern SHELL_NAME = Pattern.compile("[A-Za-z_]\\w*");
     private static final int MAX_SHELL_DESCRIPTOR = 9;
     private static final Path BASH = Path.of("/bin/bash");

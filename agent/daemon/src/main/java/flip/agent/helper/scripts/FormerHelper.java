@@ -1,0 +1,109 @@
+package flip.agent.helper.scripts;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import flip.agent.driver.DriverStarter;
+import flip.agent.helper.io.DriverLock;
+import flip.agent.os.ProcFs;
+import flip.agent.os.Threads;
+import flip.agent.process.ProcessTree;
+import flip.systems.catalog.DatumName;
+import flip.systems.event.RunOutcome;
+import java.io.File;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The script helper of an agent that has ended, as the next agent and {@code flip release} see it. It may still be
+ * making its {@link LastAttempt}, and until it is done, nobody else may run a script of its items.
+ *
+ * <p>A helper that does not announce that attempt, or overruns it, is killed with its scripts. If it woke up later, it
+ * would stop an item that the next agent has started.
+ */
+public final class FormerHelper {
+    /** Time that a working helper gets to announce its last attempt. */
+    private static final Duration NOTE_TIMEOUT = Duration.ofSeconds(2);
+
+    /** Older outcomes do not count, because an operator who runs {@code flip release} later wants a new attempt. */
+    private static final Duration MAX_AGE = Duration.ofSeconds(10);
+
+    private static final Duration POLL = Duration.ofMillis(20);
+    private static final Logger log = LoggerFactory.getLogger("flip.scripts");
+
+    private final Path dataDir;
+    private final CompletableFuture<Set<DatumName>> items = new CompletableFuture<>();
+    private final CompletableFuture<Map<DatumName, RunOutcome>> outcomes = new CompletableFuture<>();
+
+    private FormerHelper(Path dataDir) {
+        this.dataDir = dataDir;
+    }
+
+    /** Looks for the helper, and waits for it in the background. No agent may have started another one yet. */
+    public static FormerHelper in(Path dataDir) {
+        FormerHelper former = new FormerHelper(dataDir);
+        long pid = DriverLock.holder(DriverStarter.lockIn(dataDir, ScriptSupervisor.NAME));
+        Optional<ProcessHandle> process = pid == 0 ? Optional.empty() : ProcessHandle.of(pid);
+        process.ifPresentOrElse(it -> Threads.POOL.execute(() -> former.outlast(it)), former::takeOutcomes);
+        return former;
+    }
+
+    /**
+     * Completes when the helper runs no more scripts of this item, with the outcome of its last {@code down} if any.
+     */
+    public CompletableFuture<Optional<RunOutcome>> whenDoneWith(DatumName item) {
+        return items.thenCompose(all -> all.contains(item)
+                ? outcomes.thenApply(it -> Optional.ofNullable(it.get(item)))
+                : CompletableFuture.completedFuture(Optional.empty()));
+    }
+
+    /** Completes when the helper has ended. */
+    CompletableFuture<?> whenGone() {
+        return outcomes;
+    }
+
+    private void outlast(ProcessHandle helper) {
+        try {
+            await(
+                    NOTE_TIMEOUT,
+                    () -> !ProcFs.canStillAct(helper) || noteOf(helper).isPresent());
+            noteOf(helper).ifPresent(note -> {
+                items.complete(Set.copyOf(note.items()));
+                await(note.limit(), () -> !ProcFs.canStillAct(helper));
+            });
+            if (ProcFs.canStillAct(helper)) {
+                log.warn("the script helper of the former agent hangs, so flip kills its process {}", helper.pid());
+                new ProcessTree(helper).kill();
+            }
+        } finally {
+            takeOutcomes();
+        }
+    }
+
+    private Optional<LastAttempt> noteOf(ProcessHandle helper) {
+        return LastAttempt.read(dataDir).filter(it -> it.pid() == helper.pid());
+    }
+
+    /** Counts polls instead of time, so that a stall of the whole host does not get a working helper killed. */
+    private static void await(Duration limit, BooleanSupplier condition) {
+        for (long left = limit.dividedBy(POLL); left > 0 && !condition.getAsBoolean(); left--) {
+            Uninterruptibles.sleepUninterruptibly(POLL);
+        }
+    }
+
+    /** The outcomes count only once, because the items may be started again afterwards. */
+    private void takeOutcomes() {
+        File file = LastAttempt.file(dataDir).toFile();
+        Optional<LastAttempt> note = LastAttempt.read(dataDir);
+        boolean isRecent = Math.abs(System.currentTimeMillis() - file.lastModified()) < MAX_AGE.toMillis();
+        Map<DatumName, RunOutcome> known =
+                file.delete() && isRecent ? note.map(LastAttempt::outcomes).orElse(Map.of()) : Map.of();
+        outcomes.complete(known);
+        items.complete(known.keySet());
+    }
+}

@@ -1,0 +1,131 @@
+package flip.agent.helper.scripts;
+
+import flip.agent.helper.io.LineChannel;
+import flip.agent.kernel.ErrnoException;
+import flip.agent.kernel.Kernel;
+import flip.agent.os.Threads;
+import flip.agent.script.ItemRunner;
+import flip.agent.script.ScriptResolver;
+import flip.agent.script.ScriptRunner;
+import flip.agent.script.StartedScripts;
+import flip.membership.protocol.Moment;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The main thread of the script helper. It passes the agent's requests and the ends of runs to the {@link HeldItems},
+ * and watches the lease. It never waits for the agent, a script or the disk while an item may need its {@code down}.
+ */
+final class HelperLoop {
+    /** Longest wait for the disk before the helper exits. */
+    private static final long NOTE_TIMEOUT_SECONDS = 1;
+
+    private final Kernel kernel;
+    private final LineChannel agent;
+    private final Kernel.Pipe wakeUp;
+
+    /** What the threads of the runs have to report. The limits on the output of a run bound it. */
+    private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+
+    HelperLoop(Kernel kernel, LineChannel agent) throws ErrnoException {
+        this.kernel = kernel;
+        this.agent = agent;
+        wakeUp = kernel.pipe();
+        kernel.setNonBlocking(wakeUp.readEnd());
+        kernel.setNonBlocking(wakeUp.writeEnd());
+    }
+
+    /** Serves the agent until it is gone, and then makes one attempt to release what it has left. */
+    void run() throws ErrnoException {
+        agent.send("hello", "1", "scripts");
+        List<String> first = List.of();
+        while (first.isEmpty() && !agent.isClosed()) {
+            agent.await(Moment.FOREVER, List.of());
+            first = agent.receive();
+        }
+        if (first.isEmpty() || !(HelperRequest.of(first.getFirst()) instanceof HelperRequest.Setup setup)) {
+            return;
+        }
+        ScriptResolver folders = new ScriptResolver(setup.dirs().folders(), setup.dirs()::trusts);
+        try (ScriptRunner runner = ScriptRunner.withMarks(folders, setup.markPrefix())) {
+            runner.warmUp();
+            ItemRunner itemRunner = new ItemRunner(runner, StartedScripts.in(setup.dataDir()));
+            HeldItems items = new HeldItems(new HeldItem.Context(itemRunner, this::execute, this::report));
+            first.forEach(line -> items.handle(HelperRequest.of(line)));
+            serve(items);
+            makeLastAttempt(items, setup);
+        }
+    }
+
+    private void serve(HeldItems items) throws ErrnoException {
+        while (!agent.isClosed()) {
+            awaitWork(items);
+            // After a stall of this process, renewals wait in the pipe. So the lease counts as over only if it already
+            // was before they were read, and still is afterwards.
+            boolean wasOver = items.isLeaseOver();
+            agent.receive().forEach(line -> items.handle(HelperRequest.of(line)));
+            if (wasOver && items.isLeaseOver()) {
+                items.release();
+            }
+        }
+    }
+
+    private void makeLastAttempt(HeldItems items, HelperRequest.Setup setup) throws ErrnoException {
+        items.agentGone();
+        if (items.names().isEmpty()) {
+            return;
+        }
+        LastAttempt begun = new LastAttempt(
+                ProcessHandle.current().pid(), items.attemptLimit(), setup.markPrefix(), items.names(), Map.of());
+        CompletableFuture<?> noted = Threads.supplyAsync(() -> begun.write(setup.dataDir()));
+        for (items.release(); !items.isFinished(); items.release()) {
+            awaitWork(items);
+        }
+        LastAttempt ended = begun.with(items.outcomes());
+        noted.thenCompose(_ -> Threads.supplyAsync(() -> ended.write(setup.dataDir())))
+                .exceptionally(noThread -> false)
+                .completeOnTimeout(false, NOTE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .join();
+    }
+
+    private void awaitWork(HeldItems items) throws ErrnoException {
+        Moment deadline = items.nextCheck().map(kernel.now()::plus).orElse(Moment.FOREVER);
+        List<Integer> others = List.of(wakeUp.readEnd());
+        Set<Integer> ready =
+                agent.isClosed() ? kernel.poll(others, List.of(), deadline) : agent.await(deadline, others);
+        if (!ready.isEmpty()) {
+            kernel.read(wakeUp.readEnd());
+        }
+        for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
+            task.run();
+        }
+    }
+
+    /** Runs a task on the main thread. Any thread may call this. */
+    private void execute(Runnable task) {
+        tasks.add(task);
+        try {
+            kernel.write(wakeUp.writeEnd(), new byte[1]);
+        } catch (ErrnoException e) {
+            throw new AssertionError("this process holds both ends of the pipe", e);
+        }
+    }
+
+    /** An agent that leaves too much unread counts as gone, so output is dropped while it does not read. */
+    private void report(HelperReport report) {
+        if (agent.isClosed() || (report instanceof HelperReport.Said && agent.isCongested())) {
+            return;
+        }
+        agent.send(report.line());
+        if (report instanceof HelperReport.Stopping || (report instanceof HelperReport.Said && agent.isCongested())) {
+            // The agent must learn of a release even if this process dies during it, and only output that the pipe
+            // really does not take may be dropped.
+            agent.flush();
+        }
+    }
+}

@@ -1,0 +1,103 @@
+package flip.agent.helper.scripts;
+
+import flip.agent.script.ScriptRun;
+import flip.systems.catalog.DatumName;
+import flip.systems.event.RunOutcome;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** What the {@link ScriptRouter} knows about an item that may be running, or that has a request. */
+final class RoutedItem {
+    /** Time beyond its limit after which a working helper has killed a script, and has reported that. */
+    private static final Duration KILL_TIME = Duration.ofSeconds(5);
+
+    /** The process that may run the item's scripts. */
+    enum Place {
+        AGENT,
+        HELPER,
+        /** The helper has been asked to drop the item, and may still be running its {@code down}. */
+        LEAVING_HELPER,
+        /** No process may, because a helper that has failed, or that of a former agent, may still be running one. */
+        BLOCKED
+    }
+
+    /** A request that is being carried out. */
+    static final class Task {
+        final ItemRequest request;
+
+        /** The request's run, with an id that no other run and no item of this agent has. */
+        final ScriptRun run;
+
+        boolean isLaunched;
+        long launchedNanos;
+        boolean isCancelled;
+
+        Task(ItemRequest request, long id) {
+            this.request = request;
+            this.run = request.run().with(id, request.run().leaseLeft());
+        }
+    }
+
+    final DatumName name;
+    final Deque<ItemRequest> waiting = new ArrayDeque<>();
+    Place place = Place.AGENT;
+
+    @Nullable
+    Task task;
+
+    /** The number by which the helper knows the item, which is also the id of the helper's own {@code down}. */
+    long id;
+
+    /** What releases the item. It is present from the start of an {@code alive} until a {@code down} has succeeded. */
+    Optional<ScriptRun> down = Optional.empty();
+
+    /** Whether an {@code alive} has ended that may have started the item. */
+    boolean isStarted;
+
+    boolean needsLease;
+    Consumer<String> lost = reason -> {};
+
+    /** The success of the helper's own {@code down}, which answers the node's next request for one. */
+    Optional<RunOutcome> stopped = Optional.empty();
+
+    RoutedItem(DatumName name) {
+        this.name = name;
+    }
+
+    /** Returns whether the helper would have to release the item at the end of the lease. */
+    boolean needsHelper() {
+        ItemRequest next = waiting.peek();
+        if (next != null && next.down().isPresent()) {
+            return next.needsLease();
+        }
+        return needsLease && down.isPresent() && stopped.isEmpty();
+    }
+
+    /** Returns whether a request would not be carried out if the helper hung now. A running script needs no helper. */
+    boolean waitsForHelper() {
+        return switch (place) {
+            case HELPER -> task != null && (!task.isLaunched || task.isCancelled);
+            case LEAVING_HELPER -> !waiting.isEmpty();
+            case AGENT, BLOCKED -> false;
+        };
+    }
+
+    /** Returns whether a script has started in the helper, and still has time. */
+    boolean isRunningInTime(long nowNanos) {
+        return task != null
+                && task.isLaunched
+                && nowNanos - task.launchedNanos
+                        < task.run.timeLimit().plus(KILL_TIME).toNanos();
+    }
+
+    /** Notes that nothing of the item is running any more. */
+    void forget() {
+        down = Optional.empty();
+        isStarted = false;
+        stopped = Optional.empty();
+    }
+}

@@ -1,0 +1,330 @@
+package flip.agent.helper.scripts;
+
+import static flip.agent.helper.scripts.HelperFixture.ITEM;
+import static flip.agent.helper.scripts.HelperFixture.eventually;
+import static flip.agent.helper.scripts.HelperFixture.isAlive;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import flip.agent.script.StartedScripts;
+import flip.systems.catalog.DatumName;
+import flip.systems.event.RunOutcome;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** An agent that hangs is one that neither renews the lease nor asks for anything. */
+@Tag("slow")
+class ScriptSupervisorTest {
+    private static final String UP = "up by helper";
+    private static final String DOWN = "down by helper";
+
+    /** A daemon that prints when it is told to, and ends with the folder of the test. */
+    private static final String DAEMON = """
+            (while [ -e up ]; do
+                [ ! -e print ] || { echo late; mv print printed; }
+                sleep 0.05
+            done) &
+            echo $! >daemon.pid
+            """;
+
+    private final HelperFixture agent;
+
+    ScriptSupervisorTest(@TempDir Path folder) throws IOException {
+        agent = new HelperFixture(folder);
+    }
+
+    @AfterEach
+    void close() {
+        agent.close();
+    }
+
+    @Test
+    void theHelperRunsBothScriptsAsTheAgentWould() throws IOException {
+        agent.write(
+                "up.more",
+                "printf '%s|' \"$@\" \"$FLIP_ODD\" \"$JDK_JAVA_OPTIONS\" >got; test $FLIP_LEASE_MS -gt 9999 || exit");
+        agent.awaitHelper();
+
+        hold();
+        assertThat(agent.folder.resolve("got"))
+                .usingCharset("UTF-8")
+                .content()
+                .startsWith("mail queue||a b\n%")
+                .endsWith("|-Dof=agent|");
+        assertThat(StartedScripts.in(agent.folder).contains(ITEM)).isTrue();
+
+        agent.set("down.fails");
+        assertThat(agent.down().join().reason()).isEqualTo("it is stuck (exit code 1)");
+        agent.clear("down.fails");
+        assertSucceeds(agent.down());
+        assertThat(agent.journal()).containsExactly(UP, DOWN, DOWN);
+        assertThat(StartedScripts.in(agent.folder).contains(ITEM)).isFalse();
+        assertThat(agent.losses).isEmpty();
+    }
+
+    @Test
+    void aHungAgentLosesItsItemAndItsLateDownDoesNotRunAgain() throws IOException {
+        agent.awaitHelper();
+        hold();
+
+        agent.lease(Duration.ofMillis(100));
+        eventually(() -> !StartedScripts.in(agent.folder).contains(ITEM));
+
+        assertSucceeds(agent.down());
+        assertThat(agent.journal()).containsExactly(UP, DOWN);
+        assertThat(agent.losses).hasSize(1);
+    }
+
+    @Test
+    void aWokenAgentJoinsTheDownThatIsRunningAndItsNextAliveComesAfterIt() throws IOException {
+        agent.awaitHelper();
+        hold();
+        agent.set("down.waits");
+        agent.lease(Duration.ZERO);
+        agent.awaitJournal(UP, DOWN);
+
+        agent.lease(Duration.ofHours(1));
+        CompletableFuture<RunOutcome> down = agent.down();
+        CompletableFuture<RunOutcome> alive = agent.alive();
+        agent.clear("down.waits");
+
+        assertSucceeds(down);
+        assertSucceeds(alive);
+        assertThat(agent.journal()).containsExactly(UP, DOWN, UP);
+    }
+
+    @Test
+    void theEndOfTheLeaseEndsARunningAliveAndAFailedDownIsRetried() throws IOException {
+        agent.awaitHelper();
+        agent.set("up.waits");
+        agent.set("down.fails");
+        CompletableFuture<RunOutcome> alive = agent.alive();
+        agent.awaitJournal(UP);
+
+        agent.lease(Duration.ZERO);
+
+        assertThat(alive.join()).isInstanceOf(RunOutcome.Unleased.class);
+        assertThat(isAlive(agent.pidIn("up.pid"))).isFalse();
+        eventually(() -> agent.journal().stream().filter(DOWN::equals).count() >= 2);
+    }
+
+    @Test
+    void aDaemonOutlivesAKilledHelperWhoseSuccessorKnowsTheItem() throws IOException {
+        agent.write("up.more", DAEMON);
+        agent.awaitHelper();
+        hold();
+        long first = agent.helperPid();
+
+        agent.signalHelper("KILL");
+        agent.awaitSuccessorOf(first);
+        agent.set("print");
+
+        eventually(() -> agent.folder.resolve("printed").toFile().exists());
+        assertThat(agent.journal()).containsExactly(UP);
+        assertThat(agent.losses).isEmpty();
+        agent.lease(Duration.ZERO);
+        agent.awaitJournal(UP, DOWN);
+    }
+
+    @Test
+    void aHelperThatHangsWhileNothingIsDueIsReplacedWithoutStoppingAnything() throws IOException {
+        agent.write("up.more", DAEMON);
+        agent.awaitHelper();
+        hold();
+        long first = agent.helperPid();
+
+        agent.signalHelper("STOP");
+        agent.awaitSuccessorOf(first);
+
+        assertThat(isAlive(first)).isFalse();
+        assertThat(isAlive(agent.pidIn("daemon.pid"))).isTrue();
+        assertThat(agent.journal()).containsExactly(UP);
+    }
+
+    @Test
+    void aStalledHelperReadsItsRenewalsBeforeItJudgesTheLease() throws IOException {
+        agent.awaitHelper();
+        hold();
+        agent.set("up.waits");
+        agent.lease(Duration.ofSeconds(3));
+        long oldLeaseEnd = System.nanoTime() + agent.leaseLeft().toNanos();
+        CompletableFuture<RunOutcome> running = agent.alive(new DatumName("workers", "other"));
+        agent.awaitJournal(UP, UP);
+        // A later outcome shows that the agent has read the news of that start.
+        assertSucceeds(agent.down(ITEM));
+        long helper = agent.helperPid();
+
+        agent.signalHelper("STOP");
+        agent.lease(Duration.ofHours(1));
+        eventually(() -> System.nanoTime() - oldLeaseEnd > 0);
+        agent.signalHelper("CONT");
+        agent.clear("up.waits");
+
+        assertSucceeds(running);
+        assertThat(agent.helperPid()).isEqualTo(helper);
+        assertThat(agent.losses).isEmpty();
+    }
+
+    @Test
+    void theAgentRunsDownItselfIfTheHelperHangsWhenTheLeaseEnds() throws IOException {
+        agent.awaitHelper();
+        agent.set("up.waits");
+        CompletableFuture<RunOutcome> alive = agent.alive();
+        agent.awaitJournal(UP);
+        agent.isHelperBroken = true;
+
+        agent.signalHelper("STOP");
+        agent.lease(Duration.ZERO);
+        agent.scripts.cancel(1, Duration.ZERO);
+
+        assertThat(alive.join()).isInstanceOf(RunOutcome.Cancelled.class);
+        assertThat(isAlive(agent.pidIn("up.pid"))).isFalse();
+        assertSucceeds(agent.down());
+        assertThat(agent.journal()).containsExactly(UP, "down by agent");
+    }
+
+    @Test
+    void theDownOfADeadHelperIsKilledBeforeTheAgentRepeatsIt() throws IOException {
+        agent.awaitHelper();
+        hold();
+        agent.set("down.waits");
+        CompletableFuture<RunOutcome> down = agent.down();
+        agent.awaitJournal(UP, DOWN);
+        long orphan = agent.pidIn("down.pid");
+        agent.isHelperBroken = true;
+
+        agent.signalHelper("KILL");
+
+        agent.awaitJournal(UP, DOWN, "down by agent");
+        assertThat(isAlive(orphan)).isFalse();
+        agent.clear("down.waits");
+        assertSucceeds(down);
+    }
+
+    @Test
+    void withoutAHelperTheAgentAcquiresReportsThatAndHandsOverLater() {
+        agent.isHelperBroken = true;
+        agent.setPolicy(true);
+
+        hold();
+        eventually(() -> agent.scripts.problems(Duration.ZERO).toString().contains("there is no memory"));
+
+        agent.isHelperBroken = false;
+        agent.awaitHelper();
+        agent.lease(Duration.ZERO);
+        agent.awaitJournal("up by agent", DOWN);
+        assertThat(agent.scripts.problems(Duration.ZERO)).isEmpty();
+    }
+
+    @Test
+    void aHeldItemFollowsItsPolicyToFreezeAndBack() throws IOException {
+        agent.awaitHelper();
+        hold();
+        long first = agent.helperPid();
+
+        agent.setPolicy(false);
+        agent.lease(Duration.ofHours(1));
+        eventually(() -> !isAlive(first));
+        assertThat(agent.journal()).containsExactly(UP);
+
+        agent.awaitHelper();
+        agent.lease(Duration.ZERO);
+        agent.awaitJournal(UP, DOWN);
+    }
+
+    @Test
+    void theHelperLeavesAForgottenItemAlone() throws IOException {
+        agent.awaitHelper();
+        hold();
+        long helper = agent.helperPid();
+
+        agent.scripts.forget(ITEM);
+        agent.scripts.close();
+
+        eventually(() -> !isAlive(helper) && !StartedScripts.in(agent.folder).contains(ITEM));
+        assertThat(agent.journal()).containsExactly(UP);
+    }
+
+    @Test
+    void afterTheAgentsEndTheHelperTriesOnceAndTheNextAgentWaitsForThat() throws IOException {
+        agent.awaitHelper();
+        hold();
+        agent.set("down.waits");
+        agent.set("down.fails");
+        agent.scripts.close();
+        agent.awaitJournal(UP, DOWN);
+
+        try (HelperFixture next = new HelperFixture(agent.folder)) {
+            CompletableFuture<RunOutcome> sweep = next.down();
+            agent.write("down.more", "[ \"$1\" = other ] && exit; [ ! -e down.waits ] || echo overlap >>journal");
+            assertSucceeds(next.down(new DatumName("workers", "other")));
+            agent.clear("down.waits");
+
+            assertThat(sweep.join()).isInstanceOf(RunOutcome.Failed.class);
+            assertThat(agent.journal()).containsExactly(UP, DOWN, "down by agent");
+        }
+    }
+
+    @Test
+    void theOutcomeOfTheLastAttemptCountsOnce() throws IOException {
+        agent.awaitHelper();
+        hold();
+        agent.set("down.fails");
+
+        agent.scripts.close();
+
+        assertThat(FormerHelper.in(agent.folder).whenDoneWith(ITEM).join().map(RunOutcome::reason))
+                .contains("it is stuck (exit code 1)");
+        assertThat(FormerHelper.in(agent.folder).whenDoneWith(ITEM).join()).isEmpty();
+    }
+
+    @Test
+    void aFormerHelperThatHangsIsKilledBeforeAnotherScriptRuns() {
+        agent.awaitHelper();
+        hold();
+        agent.signalHelper("STOP");
+        agent.scripts.close();
+
+        assertThat(FormerHelper.in(agent.folder).whenDoneWith(ITEM).join()).isEmpty();
+
+        eventually(() -> !isAlive(agent.helperPid()));
+    }
+
+    @Test
+    @Tag("extras")
+    void aThousandDownScriptsRunSideBySideInTheHelper() throws IOException {
+        List<DatumName> items = IntStream.range(0, 1024)
+                .mapToObj(it -> new DatumName("workers", "item" + it))
+                .toList();
+        agent.awaitHelper();
+        items.stream().map(agent::alive).toList().forEach(ScriptSupervisorTest::assertSucceeds);
+        agent.write("down.more", "echo \"down by $who\" >>journal; exec sleep 600");
+
+        agent.lease(Duration.ZERO);
+        List<CompletableFuture<RunOutcome>> downs =
+                items.stream().map(agent::down).toList();
+
+        eventually(() -> agent.journal().size() >= 2 * items.size());
+        assertThat(agent.journal().stream().distinct()).containsExactly(UP, DOWN);
+        assertThat(downs).noneMatch(CompletableFuture::isDone);
+        agent.isHelperBroken = true;
+        agent.clear("down.more");
+        agent.signalHelper("KILL");
+        downs.forEach(ScriptSupervisorTest::assertSucceeds);
+    }
+
+    private void hold() {
+        assertSucceeds(agent.alive());
+    }
+
+    private static void assertSucceeds(CompletableFuture<RunOutcome> run) {
+        assertThat(run.join()).isInstanceOf(RunOutcome.Succeeded.class);
+    }
+}
