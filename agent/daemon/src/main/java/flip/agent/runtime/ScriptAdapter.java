@@ -1,16 +1,16 @@
 package flip.agent.runtime;
 
 import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Maps;
 import flip.agent.helper.scripts.ItemRequest;
 import flip.agent.helper.scripts.ScriptSupervisor;
 import flip.agent.script.ScriptResolver.Found;
 import flip.agent.script.ScriptRun;
 import flip.agent.script.ScriptRunner;
+import flip.membership.protocol.PossibleHoldings;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
-import com.google.common.collect.ImmutableSortedSet;
-import flip.membership.protocol.PossibleHoldings;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;

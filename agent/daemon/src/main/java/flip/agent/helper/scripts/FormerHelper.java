@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,15 +41,21 @@ public final class FormerHelper {
     private final CompletableFuture<Set<DatumName>> items = new CompletableFuture<>();
     private final CompletableFuture<Map<DatumName, RunOutcome>> outcomes = new CompletableFuture<>();
 
-    private FormerHelper(Path dataDir) {
+    /** The items for which {@link #takeLateSuccess} has been called. */
+    private final Set<DatumName> taken = ConcurrentHashMap.newKeySet();
+
+    private final boolean wasRunning;
+
+    private FormerHelper(Path dataDir, boolean wasRunning) {
+        this.wasRunning = wasRunning;
         this.dataDir = dataDir;
     }
 
     /** Looks for the helper, and waits for it in the background. No agent may have started another one yet. */
     public static FormerHelper in(Path dataDir) {
-        FormerHelper former = new FormerHelper(dataDir);
         long pid = DriverLock.holder(DriverStarter.lockIn(dataDir, ScriptSupervisor.NAME));
         Optional<ProcessHandle> process = pid == 0 ? Optional.empty() : ProcessHandle.of(pid);
+        FormerHelper former = new FormerHelper(dataDir, process.isPresent());
         process.ifPresentOrElse(it -> Threads.POOL.execute(() -> former.outlast(it)), former::takeOutcomes);
         return former;
     }
@@ -60,6 +67,16 @@ public final class FormerHelper {
         return items.thenCompose(all -> all.contains(item)
                 ? outcomes.thenApply(it -> Optional.ofNullable(it.get(item)))
                 : CompletableFuture.completedFuture(Optional.empty()));
+    }
+
+    /**
+     * Returns, only once, the success of a {@code down} that the helper may have finished after this agent's start. The
+     * agent may have seen the item as still running, and would block its takeover if a second {@code down} failed
+     * because there is nothing left to stop.
+     */
+    Optional<RunOutcome> takeLateSuccess(DatumName item) {
+        return Optional.ofNullable(outcomes.getNow(Map.of()).get(item))
+                .filter(it -> wasRunning && it instanceof RunOutcome.Succeeded && taken.add(item));
     }
 
     /** Completes when the helper has ended. */

@@ -80,9 +80,16 @@ final class ScriptRouter {
     private RoutedItem newItem(DatumName name) {
         RoutedItem item = new RoutedItem(name);
         CompletableFuture<?> free = former.whenDoneWith(name);
-        if (!free.isDone()) {
+        if (free.isDone()) {
+            item.stopped = former.takeLateSuccess(name);
+        } else {
             item.place = Place.BLOCKED;
-            Threads.reportIfFails(free.thenRunAsync(() -> unblock(item, ""), guarded));
+            Threads.reportIfFails(free.thenRunAsync(
+                    () -> {
+                        item.stopped = former.takeLateSuccess(name);
+                        unblock(item, "");
+                    },
+                    guarded));
         }
         return item;
     }

@@ -111,7 +111,9 @@ public final class ScriptSupervisor implements AutoCloseable {
         return supervisor.query(program -> program.router().cancel(run, grace));
     }
 
-    /** Returns whether any of flip's processes has started the item, and none has stopped it. This waits for the disk. */
+    /**
+     * Returns whether any of flip's processes has started the item, and none has stopped it. This waits for the disk.
+     */
     public boolean isStarted(DatumName item) {
         return started.contains(item);
     }

@@ -273,6 +273,25 @@ class ScriptSupervisorTest {
     }
 
     @Test
+    void aDownThatTheFormerHelperFinishesLateServesTheNextAgentOnce() throws IOException {
+        agent.awaitHelper();
+        hold();
+        agent.set("down.waits");
+        agent.scripts.close();
+
+        try (HelperFixture next = new HelperFixture(agent.folder)) {
+            CompletableFuture<RunOutcome> sweep = next.down();
+            agent.clear("down.waits");
+            assertSucceeds(sweep);
+            assertThat(agent.journal()).containsExactly(UP, DOWN);
+
+            assertSucceeds(next.alive());
+            assertSucceeds(next.down());
+            assertThat(agent.journal()).containsExactly(UP, DOWN, "up by agent", "down by agent");
+        }
+    }
+
+    @Test
     void theOutcomeOfTheLastAttemptCountsOnce() throws IOException {
         agent.awaitHelper();
         hold();
