@@ -284,6 +284,9 @@ final class ProblemFinder {
     }
 
     private Cause whyLacking(String system, GroupStatus group, ServerId owner) {
+        if (facts.isPaused() && !status.view().isUp(owner)) {
+            return Cause.PAUSED; // Without the pause, another server would have taken over.
+        }
         ServerStatus server = status.servers().get(owner);
         if (server == null || server.suspected()) {
             return Cause.UNREACHABLE;

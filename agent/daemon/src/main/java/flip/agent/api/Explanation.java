@@ -204,6 +204,11 @@ public record Explanation(
             if (isReplicated()) {
                 return "it runs on every server of the system that can hold it";
             }
+            if (clusterSpec.revision().isPaused()
+                    && !spec.hasRoleCheck()
+                    && group.move().isEmpty()) {
+                return "it stays there while flip is paused";
+            }
             ServerId first = order.get(0);
             if (!owners.contains(first)) {
                 return "its first choice, " + first + ", is " + obstacle(first);

@@ -120,7 +120,9 @@ class StoreWitnessTest {
         fixture.ask("a", "pause");
         previews.assertThat(fixture.ask("b", "plan", "--down", "a")).contains("not served: flip is paused");
         fixture.crash("a");
-        await().atMost(TIMEOUT).until(() -> fixture.ask("b", "why", FIRST).contains("is assigned to b"));
+        fixture.awaitStatus("b", it -> it.stateOf("a").equals("down"));
+        previews.assertThat(fixture.ask("b", "why", FIRST))
+                .contains("has no owner: flip is paused", "it stays there while flip is paused");
         previews.assertThat(fixture.ask("b", "resume", "--dry-run")).contains(FIRST + " would go to b");
         fixture.ask("b", "resume");
         awaitOwner("b");
