@@ -214,6 +214,7 @@ final class Chaos {
             case FORGERY -> forge();
             case NO_INTERFACE -> become(host, Fitness.UNFIT);
             case UNFIT -> failChecks(host);
+            case PROMOTION -> host.health().repair(any(cluster.simConfig().systems()), random.nextBoolean());
             case STEPS -> failStep(host);
             case FLAPPING_CARRIER -> flapCarrier(host);
             case LOST_ROUTE -> loseRoute(host);

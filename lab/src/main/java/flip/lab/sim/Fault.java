@@ -98,7 +98,12 @@ public enum Fault {
      * Most systems with scripts have a guard of their own, and their {@code down} often needs it. Like {@link #LINGER},
      * a run has this only on request.
      */
-    GUARD;
+    GUARD,
+    /**
+     * The systems have a role check, and a database is promoted or demoted for good, whatever the others are. A run has
+     * this only on request.
+     */
+    PROMOTION;
 
     /** Whether the fault is an event, and not a condition of the whole run. */
     public boolean isEvent() {

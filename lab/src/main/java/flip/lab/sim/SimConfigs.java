@@ -100,7 +100,7 @@ final class SimConfigs {
         for (SystemSpec spec : it.systems()) {
             SystemSpec next = spec;
             if (!spec.supervision().health().isEmpty() && !spec.isFollower()) {
-                boolean role = random.nextBoolean();
+                boolean role = random.nextBoolean() && !spec.hasRoleCheck();
                 if (role) {
                     next = withCheck(next, true, 0);
                 }
@@ -115,6 +115,16 @@ final class SimConfigs {
         }
         return new SimConfig(
                 it.version(), it.quorum(), it.timing(), it.servers(), systems.build(), it.witness(), it.maxTtl());
+    }
+
+    /** Gives each system a role check and the two ordinary checks. */
+    static SimConfig withRoles(SimConfig it) {
+        ImmutableList<HealthCheck> ordinary =
+                health(false, FailbackPolicy.IMMEDIATE).health();
+        ImmutableList<SystemSpec> systems = it.systems().stream()
+                .map(spec -> withCheck(spec.with(spec.supervision().withHealth(ordinary)), true, 0))
+                .collect(ImmutableList.toImmutableList());
+        return new SimConfig(it.version(), it.quorum(), it.timing(), it.servers(), systems, it.witness(), it.maxTtl());
     }
 
     /** Adds a role check, or a check with a penalty. */

@@ -261,6 +261,10 @@ public record Swarm(
             faults.add(Fault.GUARD);
             stepped = SimConfigs.withGuards(stepped, random);
         }
+        if (required.contains(Fault.PROMOTION)) {
+            faults.add(Fault.PROMOTION);
+            stepped = SimConfigs.withRoles(stepped);
+        }
         return new Scenario(stepped.witnessedBy(witness), Sets.immutableEnumSet(faults), pace, spans, early, rounds);
     }
 

@@ -324,8 +324,8 @@ class MutantControlsTest {
                         "a suspension that becomes a lingering without a lease",
                         Mutant.of(
                                 "flip.systems.reconciler.Reconciler",
-                                "isActive(snapshot) && snapshot.mayHold(now, desiredState.self())",
-                                "isActive(snapshot)"),
+                                "isActive(snapshot) && snapshot.mayHold(now, desiredState.self())) {",
+                                "isActive(snapshot)) {"),
                         MutantControlsTest::stalling,
                         5),
                 of(
@@ -339,13 +339,13 @@ class MutantControlsTest {
                 of(
                         "an unhealthy server that takes over with the user's own alive",
                         Mutant.of("flip.systems.placement.Candidates", "|| mayBeUnhealthy.test(it)", "|| true"),
-                        () -> SMALL.always(Fault.UNFIT, CRASH).only(Fault.NO_INTERFACE),
-                        1),
+                        () -> longSpans().always(Fault.UNFIT, CRASH).only(Fault.NO_INTERFACE),
+                        5),
                 of(
                         "a switchover that is never overdue",
                         Mutant.of("flip.systems.health.SwitchoverTimer", "!overdue.isEmpty()", "false"),
-                        () -> SMALL.always(Fault.UNFIT).only(Fault.UNFIT),
-                        1),
+                        () -> longSpans().always(Fault.PROMOTION).only(Fault.PROMOTION),
+                        7),
                 of("an alive before the others have released", ALIVE_BEFORE_RELEASE, () -> SMALL, 3),
                 of(
                         "an incarnation that begins before the start sweep is over",
@@ -368,6 +368,11 @@ class MutantControlsTest {
 
     private static Control of(String mistake, Mutant mutant, Mutant.Code<Swarm> swarm, long seed) {
         return new Control(mistake, mutant, swarm, seed, false);
+    }
+
+    /** Its faults last for longer than a switchover may. */
+    private static Swarm longSpans() {
+        return SMALL.timings(Swarm.timing(1000, 1500, 375, 0, 3));
     }
 
     private static Swarm lingering() {

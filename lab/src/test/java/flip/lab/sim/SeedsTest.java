@@ -210,7 +210,8 @@ class SeedsTest {
         assertThat(reports).extracting(Report::nonVoters).contains(0, 1, 2);
         // Only pairs have a witness and dead ports: see SimWitnessTest and SimDeadPortTest. Lingering and guards have
         // families of their own.
-        assertThat(EnumSet.complementOf(EnumSet.of(Fault.WITNESS, Fault.DEAD_PORT, Fault.LINGER, Fault.GUARD)))
+        assertThat(EnumSet.complementOf(
+                        EnumSet.of(Fault.WITNESS, Fault.DEAD_PORT, Fault.LINGER, Fault.GUARD, Fault.PROMOTION)))
                 .allSatisfy(fault -> assertThat(reports)
                         .as("%s happens", fault)
                         .anyMatch(it -> it.counts().containsKey(fault)));
