@@ -24,7 +24,7 @@ class SystemdTest {
              "cluster": {"config": {"interface": "eth0"}, "system": {
                "driven": {"driver": "ip_driver", "kernel_lease": true, "no_quorum_policy": "stop",
                           "data": ["10.0.1.1/24", {"id": "fd00::1", "config": {"mac": "02:00:00:00:00:50"}}]},
-               "scripted": {"alive": "%s", "down": "ip_down", "data": ["%s"]}}}}
+               "scripted": {"alive": "%s", "down": "ip_down", "no_quorum_policy": "freeze", "data": ["%s"]}}}}
             """;
 
     private static final String JOB_FILE = """

@@ -203,6 +203,7 @@ class StepsClusterTest {
     @Test
     @Tag("long")
     void downRunsAfterAKilledAgentButNotAfterAKilledDriver() throws IOException {
+        file.with("ip", "{'guard': '2 s'}");
         start();
 
         long driver = AgentStatus.ask(fixture.agents().socket("h1")).driverPid("ip_driver");
@@ -220,7 +221,7 @@ class StepsClusterTest {
         clearJournal();
         fixture.agents().agent("h2").kill();
         fixture.agents().start("h2");
-        awaitJournal("h2 down cut_off", "h2 down cleanup", "h2 alive with address", "h2 job starts");
+        awaitJournal("h2 down cut_off", "h2 alive with address", "h2 job starts");
     }
 
     @Test

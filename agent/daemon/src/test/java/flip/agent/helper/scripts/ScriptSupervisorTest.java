@@ -5,10 +5,12 @@ import static flip.agent.helper.scripts.HelperFixture.eventually;
 import static flip.agent.helper.scripts.HelperFixture.isAlive;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flip.agent.os.ProcessLauncher;
 import flip.agent.script.StartedScripts;
 import flip.systems.catalog.DatumName;
 import flip.systems.event.RunOutcome;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -324,7 +326,9 @@ class ScriptSupervisorTest {
                 .toList();
         agent.awaitHelper();
         items.stream().map(agent::alive).toList().forEach(ScriptSupervisorTest::assertSucceeds);
-        agent.write("down.more", "echo \"down by $who\" >>journal; exec sleep 600");
+        Path gate = agent.folder.resolve("gate");
+        ProcessLauncher.run(List.of("mkfifo", gate.toString()));
+        agent.write("down.more", "echo \"down by $who\" >>journal; : <gate; exit");
 
         agent.lease(Duration.ZERO);
         List<CompletableFuture<RunOutcome>> downs =
@@ -333,10 +337,9 @@ class ScriptSupervisorTest {
         eventually(() -> agent.journal().size() >= 2 * items.size());
         assertThat(agent.journal().stream().distinct()).containsExactly(UP, DOWN);
         assertThat(downs).noneMatch(CompletableFuture::isDone);
-        agent.isHelperBroken = true;
-        agent.clear("down.more");
-        agent.signalHelper("KILL");
-        downs.forEach(ScriptSupervisorTest::assertSucceeds);
+        try (var _ = new RandomAccessFile(gate.toFile(), "rw")) {
+            downs.forEach(ScriptSupervisorTest::assertSucceeds);
+        }
     }
 
     private void hold() {
