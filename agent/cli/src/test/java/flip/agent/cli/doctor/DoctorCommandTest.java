@@ -72,7 +72,7 @@ class DoctorCommandTest {
         assertThat(ended.code()).isZero();
         assertThat(ended.about("configuration").level()).isEqualTo(Level.OK);
         assertThat(ended.about("script up").found()).endsWith("scripts/up.sh");
-        assertThat(ended.about("system ip").found()).contains("until `flip release` runs");
+        assertThat(ended.about("system ip").found()).contains("the script helper runs \"down\"");
         assertThat(ended.about("data_dir").found()).contains("reaches the disk after");
         assertThat(ended.about("server flip2").found()).contains("there is a route");
         assertThat(ended.about("port").level()).isEqualTo(Level.OK);
