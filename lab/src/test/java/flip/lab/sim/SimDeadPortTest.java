@@ -190,7 +190,8 @@ class SimDeadPortTest {
         stage.until(() -> holds("b"));
         stage.host("b").crash();
         stage.until(() -> holds("a"));
-        assertThat(fitnessOfA()).isEqualTo(Fitness.UNFIT);
+        // The system has scripts of its own, so a dead port only deprioritizes its server.
+        assertThat(fitnessOfA()).isEqualTo(Fitness.AVOIDED);
 
         setDead("");
 
