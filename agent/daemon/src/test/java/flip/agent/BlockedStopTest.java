@@ -29,7 +29,7 @@ class BlockedStopTest {
         isShuttingDown = true;
 
         assertThat(stop.decide(Duration.ofSeconds(119), true)).isEqualTo(Verdict.WAIT);
-        assertThat(stop.decide(Duration.ofSeconds(120), true)).isEqualTo(Verdict.GIVE_UP);
+        assertThat(stop.decide(Duration.ofMinutes(2), true)).isEqualTo(Verdict.GIVE_UP);
     }
 
     @Test

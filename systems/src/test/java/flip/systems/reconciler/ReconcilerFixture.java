@@ -10,6 +10,7 @@ import com.google.common.collect.ImmutableSortedSet;
 import flip.membership.MemberStatus;
 import flip.membership.Notice;
 import flip.membership.protocol.Incarnation;
+import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ReleaseProgress;
 import flip.membership.protocol.Server;
@@ -201,6 +202,10 @@ final class ReconcilerFixture {
         return ends(Verb.ALIVE, datum, new RunOutcome.Unleased(Duration.ZERO, "it is over"));
     }
 
+    List<String> losesLeaseWhileAcquiring(String datum) {
+        return ends(Verb.ALIVE, datum, new RunOutcome.Unleased(Duration.ofMillis(30), "the lease is over"));
+    }
+
     List<String> isCancelled(String datum) {
         return ends(Verb.ALIVE, datum, new RunOutcome.Cancelled(Duration.ofMillis(5)));
     }
@@ -222,6 +227,7 @@ final class ReconcilerFixture {
                 case Action.Publish tell -> notices.add(tell.notice());
                 case Action.ReportProgress report -> progress = report.progress();
                 case Action.Await await -> awaited = await.servers();
+                case Action.Report(var _, Message.FailedReleases _) -> {} // It only feeds the status of the others.
                 default -> words.add(describe(action));
             }
         }

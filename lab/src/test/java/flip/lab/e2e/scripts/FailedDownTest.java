@@ -73,7 +73,7 @@ class FailedDownTest {
 
     private void start(String guard) {
         ClusterFile file = fixture.documented(Timings.TOLERANT);
-        workers = Path.of(fixture.script("workers", "", "rw-r--r--")).getParent();
+        workers = fixture.agents().folder();
         String worker = workers + "/$FLIP_SERVER";
         JsonObject system = file.system(
                 "worker",
