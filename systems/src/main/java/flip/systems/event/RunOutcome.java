@@ -10,6 +10,11 @@ public sealed interface RunOutcome {
     /** Reason why the run did not succeed, as one line; empty if it did. */
     String reason();
 
+    /** Returns whether the script may have started, and so may have changed the host. */
+    default boolean mayHaveBegun() {
+        return !(this instanceof NotStarted || (this instanceof Unleased && took().isZero()));
+    }
+
     /** The run succeeded: exit code 0. */
     record Succeeded(Duration took) implements RunOutcome {
         @Override
@@ -26,8 +31,10 @@ public sealed interface RunOutcome {
     record Failed(Duration took, String reason) implements RunOutcome {}
 
     /**
-     * {@code alive} did not start, because the lease that it needs had ended. That is no failure of the script.
+     * {@code alive} did not start, or was ended early, because the lease that it needs had ended. That is no failure of
+     * the script.
      *
+     * @param took zero if it did not start
      * @param reason one line that says who noticed the end of the lease
      */
     record Unleased(Duration took, String reason) implements RunOutcome {}

@@ -64,8 +64,7 @@ final class UnreleasedScripts {
         DatumName name = new DatumName(run.system(), run.datum());
         if (run.verb() == Verb.DOWN && outcome instanceof RunOutcome.Succeeded) {
             started.remove(name);
-        } else if (run.verb() == Verb.ALIVE
-                && !(outcome instanceof RunOutcome.NotStarted || outcome instanceof RunOutcome.Unleased)) {
+        } else if (run.verb() == Verb.ALIVE && outcome.mayHaveBegun()) {
             started.add(name);
         }
     }

@@ -18,6 +18,8 @@ import flip.systems.catalog.SystemSpec;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * I3, I10: a release that began under a lease must end within the guard after that lease, like all other releases then.
@@ -37,6 +39,23 @@ class UrgentReleaseTest {
         stage.installs(view(2, clusterSpec, "b", "c"), clusterSpec);
         assertThat(stage.reconcile()).contains("down 1");
         return stage;
+    }
+
+    /** I30: the helper may end an {@code alive} half-way, before the agent has noticed the end of the lease. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aDownThatFailsBlocksOnlyIfItsAliveHadBegun(boolean hasBegun) {
+        ReconcilerFixture stage = ReconcilerFixture.of("a");
+        stage.installs(view(1, STOPPING, "a", "b", "c"), STOPPING);
+        stage.says("b", 1);
+        stage.says("c", 1);
+        assertThat(stage.reconcile()).contains("alive 1");
+
+        assertThat(hasBegun ? stage.losesLeaseWhileAcquiring("1") : stage.findsNoLease("1"))
+                .contains("down 1");
+        stage.failsToRelease("1");
+
+        assertThat(stage.reconciler.unreleased().isEmpty()).isEqualTo(!hasBegun);
     }
 
     @Test

@@ -35,17 +35,12 @@ public final class ItemRunner {
                 .thenApplyAsync(
                         outcome -> {
                             boolean hasStopped = run.releases() && outcome instanceof RunOutcome.Succeeded;
-                            if (hasStopped || (isNewlyMarked.get() && !hasBegun(outcome))) {
+                            if (hasStopped || (isNewlyMarked.get() && !outcome.mayHaveBegun())) {
                                 started.remove(item);
                             }
                             return outcome;
                         },
                         runner.threads()::startOrRun);
-    }
-
-    /** Returns whether a run of this runner may have started its script. */
-    public static boolean hasBegun(RunOutcome outcome) {
-        return !(outcome instanceof RunOutcome.NotStarted || outcome instanceof RunOutcome.Unleased);
     }
 
     /** Ends a run early, as {@link ScriptRunner#cancel} does. */

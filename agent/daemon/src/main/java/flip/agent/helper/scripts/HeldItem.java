@@ -205,7 +205,7 @@ final class HeldItem {
     }
 
     private void aliveEnded(Attempt attempt, RunOutcome outcome) {
-        if (attempt.isLaunched && ItemRunner.hasBegun(outcome)) {
+        if (attempt.isLaunched && outcome.mayHaveBegun()) {
             isStarted = true;
             lastDown = Optional.empty();
         }
