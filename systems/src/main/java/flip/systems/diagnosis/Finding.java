@@ -73,6 +73,8 @@ public record Finding(
         // NO_ELIGIBLE_SERVER.
         /** The system follows a leader or a primary, and there is none. */
         NO_LEADER,
+        /** The last owner is away, and the others are too unhealthy to run the user's own {@code alive}. */
+        NO_HEALTHY_STANDBY,
 
         // OWNER_UNFIT.
         /** The owner is only deprioritized, but all the checks of its service fail. */

@@ -20,6 +20,7 @@ import flip.systems.catalog.SystemSpec;
 import flip.systems.diagnosis.Finding.Cause;
 import flip.systems.diagnosis.Finding.Detail;
 import flip.systems.health.HostFacts;
+import flip.systems.placement.LastOwners;
 import flip.systems.placement.Obstacles;
 import flip.systems.placement.Primaries;
 import flip.systems.reconciler.BlockingRelease;
@@ -251,12 +252,9 @@ final class ProblemFinder {
         // Without a quorum, any address may be unserved. NO_QUORUM says that once, instead of once for each address.
         boolean isOutage = group.outage() != Outage.NONE && hasQuorum();
         if (isOutage && group.owners().isEmpty()) {
-            boolean follows = spec(name.system())
-                    .filter(it -> it.isFollower() || it.hasRoleCheck())
-                    .isPresent();
             findings.add(Finding.of(ProblemCode.NO_ELIGIBLE_SERVER)
                     .about(name)
-                    .because(follows ? Cause.NO_LEADER : Cause.NONE));
+                    .because(spec(name.system()).map(it -> whyUnowned(it, name)).orElse(Cause.NONE)));
         }
         for (ServerId owner : group.owners()) {
             if (isOutage || (!group.holders().contains(owner) && isLacking(owner))) {
@@ -451,6 +449,17 @@ final class ProblemFinder {
                         }
                     }));
         }
+    }
+
+    private Cause whyUnowned(SystemSpec spec, DatumName name) {
+        if (spec.isFollower() || spec.hasRoleCheck()) {
+            return Cause.NO_LEADER;
+        }
+        return spec.groupOf(name.datum())
+                        .flatMap(it -> LastOwners.whyUnowned(spec, status.view(), it))
+                        .isPresent()
+                ? Cause.NO_HEALTHY_STANDBY
+                : Cause.NONE;
     }
 
     private Optional<SystemSpec> spec(String system) {

@@ -187,8 +187,9 @@ final class RootCauses {
             case NO_ANSWER ->
                 finding.cause() == Cause.NO_ROUTE ? List.of(new Condition(Kind.UNFIT, server, system)) : List.of();
             // A missing leader or primary stays a cause of its own, because repairing an unfit server may not end it.
+            // So does a missing last owner, because the status shows no remedy for an effect.
             case NO_ELIGIBLE_SERVER ->
-                finding.cause() == Cause.NO_LEADER ? List.of() : List.of(Condition.anyServerIsUnfit(system));
+                finding.cause() == Cause.NONE ? List.of(Condition.anyServerIsUnfit(system)) : List.of();
             case UNFIT -> finding.cause() == Cause.DRIVER_FAILED ? List.of(noTool, reason) : List.of(reason);
             case SCRIPT_FAILED -> List.of(noTool, failed);
             case KERNEL_LEASE_MISSING -> List.of(noTool);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import flip.lab.e2e.ClusterFile;
+import flip.lab.e2e.Command;
 import flip.lab.e2e.Timings;
 import flip.lab.e2e.fixture.ClusterExtension;
 import flip.lab.e2e.fixture.NeedsNamespaces;
@@ -42,9 +43,16 @@ class UnhealthyStandbyTest {
 
         fixture.awaitProblem("flip2", "has no owner: its last owner flip is down");
         assertThat(fixture.ask("flip2", "why", "ip", FIRST)).contains("its last owner flip is down");
+        assertThat(status()).contains("run `flip move ADDRESS SERVER`");
         assertThat(startedOnStandby).doesNotExist();
         fixture.ask("flip2", "move", "ip", FIRST, "flip1");
         fixture.awaitAnswer(FIRST, "flip1");
         await().atMost(ClusterExtension.TIMEOUT).until(() -> Files.exists(startedOnStandby));
+    }
+
+    private String status() {
+        return Command.attempt("", ClusterExtension.TIMEOUT, fixture.command("flip2", "status"))
+                .output()
+                .replaceAll("\\s+", " ");
     }
 }

@@ -324,9 +324,9 @@ final class ProblemTexts {
                 it -> it.groupOf(finding.datum()).flatMap(group -> LastOwners.whyUnowned(it, status.view(), group)));
         if (refusal.isPresent()) {
             return ofDatum(finding, "has no owner: " + refusal.get())
-                    .withRemedy("Bring the last owner back, or repair one of the other servers. To start it on an"
-                            + " unhealthy server anyway, whose data may be out of date, run `flip move %s SERVER`."
-                                    .formatted(finding.datum()));
+                    .withRemedy(
+                            "Bring the last owner back, or repair one of the other servers. To start it on an"
+                                    + " unhealthy server anyway, whose data may be out of date, run `flip move ADDRESS SERVER`.");
         }
         if (finding.cause() != Cause.NO_LEADER) {
             return Problem.of(finding.code(), "no server can hold " + describe(name(finding)));
