@@ -102,7 +102,8 @@ public final class LocalFitness {
         if (!spec.servers().contains(self)) {
             return HealthCondition.FIT;
         }
-        if (health.isHostFailing() || health.isServiceDead(now)) {
+        // A dead port is named by itself, because in some systems it only deprioritizes the server.
+        if (link.state() == Link.State.DEAD || health.isHostFailing() || health.isServiceDead(now)) {
             holdDown.end();
         }
         trackRecovery(now, server.standing());
