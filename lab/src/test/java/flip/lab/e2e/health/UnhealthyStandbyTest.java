@@ -36,6 +36,7 @@ class UnhealthyStandbyTest {
         fixture.agents().startAll();
         fixture.awaitTable(FLIP_HAS_BOTH);
         fixture.awaitProblem("flip2", "flip1 fails its health check");
+        assertThat(status()).contains("move it from `health` to `check`").doesNotContain("\"role\"");
         Files.deleteIfExists(startedOnStandby); // A new address may start anywhere.
         assertThat(fixture.ask("flip2", "why", "ip", FIRST)).contains("to no server if flip fails");
 

@@ -62,6 +62,10 @@ final class ProblemTexts {
                     + " Also give it \"authoritative\": true if it asks Patroni or a container scheduler, or else add an"
                     + " ordinary check that asks the service, such as pg_isready.";
 
+    private static final String OWNER_CHECK_ADVICE =
+            " If the check tests the service that `alive` starts, move it from `health` to `check`, because an"
+                    + " unhealthy standby does not take over.";
+
     private final NodeStatus status;
     private final ServerId self;
     private final AgentPart agent;
@@ -286,8 +290,8 @@ final class ProblemTexts {
                 .with("fitness", health.word())
                 .with("reason", health.fullReason());
         if (health.has(HealthCondition.Flag.CHECK_FAILS)) {
-            boolean mayNeedRole = finding.code() == ProblemCode.UNFIT && health.role() == ServiceRole.UNKNOWN;
-            return mayNeedRole ? problem.withRemedy(problem.remedy() + ROLE_CHECK_ADVICE) : problem;
+            boolean mayBeWrongKind = finding.code() == ProblemCode.UNFIT && health.role() == ServiceRole.UNKNOWN;
+            return mayBeWrongKind ? problem.withRemedy(problem.remedy() + otherKindOfCheck(finding)) : problem;
         }
         if (health.fitness() != Fitness.AVOIDED) {
             return problem;
@@ -296,6 +300,19 @@ final class ProblemTexts {
             return problem.withRemedy(UNSET_ROUTE_REMEDY);
         }
         return health.has(HealthCondition.Flag.NO_ROUTE) ? problem.withRemedy(NO_ROUTE_REMEDY) : problem;
+    }
+
+    /** If {@code alive} starts the service, a role check on it would pass nowhere once the owner has failed. */
+    private String otherKindOfCheck(Finding finding) {
+        boolean isRefused = finding.health().now().isFailed()
+                && systemOf(finding).filter(SystemSpec::needsHealthToTakeOver).isPresent();
+        return isRefused ? OWNER_CHECK_ADVICE : ROLE_CHECK_ADVICE;
+    }
+
+    private Optional<SystemSpec> systemOf(Finding finding) {
+        return agent.systems().stream()
+                .filter(it -> it.name().equals(finding.system()))
+                .findFirst();
     }
 
     // Addresses and jobs.
@@ -317,9 +334,7 @@ final class ProblemTexts {
     }
 
     private Problem unowned(Finding finding) {
-        Optional<SystemSpec> found = agent.systems().stream()
-                .filter(it -> it.name().equals(finding.system()))
-                .findFirst();
+        Optional<SystemSpec> found = systemOf(finding);
         Optional<String> refusal = found.flatMap(
                 it -> it.groupOf(finding.datum()).flatMap(group -> LastOwners.whyUnowned(it, status.view(), group)));
         if (refusal.isPresent()) {
