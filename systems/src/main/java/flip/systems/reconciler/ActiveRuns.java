@@ -119,7 +119,7 @@ final class ActiveRuns {
                 spec.supervision());
     }
 
-    /** Ends an {@code alive} run early. */
+    /** Ends an {@code alive} early, or a {@code down} that an operator has made needless. */
     Action cancel(Holding holding) {
         return new Action.Cancel(holding.run(), grace(desiredState.policy(holding.configuredDatum())));
     }

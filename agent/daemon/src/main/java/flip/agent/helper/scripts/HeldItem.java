@@ -113,12 +113,12 @@ final class HeldItem {
         }
     }
 
-    /** Ends the requested {@code alive} early, unless its outcome is on its way to the agent. */
+    /** Ends the requested run early, unless its outcome is on its way to the agent. */
     void cancel(Duration grace) {
         if (next != null) {
             next = null;
             context.agent().accept(new HelperReport.Ended(id, new RunOutcome.Cancelled(Duration.ZERO)));
-        } else if (current != null && !current.run.releases()) {
+        } else if (current != null && current.isRequested) {
             context.runner().cancel(current.run.id(), grace);
         }
     }

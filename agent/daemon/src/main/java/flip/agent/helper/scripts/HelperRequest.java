@@ -34,7 +34,7 @@ sealed interface HelperRequest {
     /** Asks for a run, which {@link HelperReport.Ended} answers. */
     record Start(long item, ScriptRun run) implements HelperRequest {}
 
-    /** Ends the item's {@code alive} early. */
+    /** Ends the run that the agent has asked for early. */
     record Cancel(long item, Duration grace) implements HelperRequest {}
 
     /** Takes an item back without releasing it, which {@link HelperReport.Dropped} confirms. */

@@ -241,6 +241,21 @@ class ScriptSupervisorTest {
         agent.awaitJournal(UP, DOWN);
     }
 
+    /** The node cancels a {@code down} when an operator has confirmed that the item has stopped. */
+    @Test
+    void aDownThatHangsInTheHelperCanBeCancelled() throws IOException {
+        agent.awaitHelper();
+        hold();
+        agent.set("down.waits");
+        CompletableFuture<RunOutcome> down = agent.down();
+        agent.awaitJournal(UP, DOWN);
+
+        assertThat(agent.scripts.cancel(3, Duration.ZERO)).isTrue();
+
+        assertThat(down.join()).isInstanceOf(RunOutcome.Cancelled.class);
+        assertThat(isAlive(agent.pidIn("down.pid"))).isFalse();
+    }
+
     @Test
     void theHelperLeavesAForgottenItemAlone() throws IOException {
         agent.awaitHelper();
