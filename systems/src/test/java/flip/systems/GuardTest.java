@@ -160,7 +160,7 @@ class GuardTest {
         assertThat(all.table()).containsExactly("x a");
 
         all.passes(GUARD);
-        assertThat(all.table()).contains("x b");
+        assertThat(all.table()).containsExactly("x a");
         assertThat(all.testNode("b").node().view().isUp(Given.id("a"))).isTrue();
     }
 

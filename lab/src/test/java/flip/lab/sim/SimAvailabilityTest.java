@@ -21,7 +21,6 @@ import flip.systems.catalog.FailbackPolicy;
 import flip.systems.catalog.HealthCheck;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
-import flip.systems.catalog.Verb;
 import flip.systems.election.ElectionLimits;
 import flip.systems.event.Event;
 import flip.systems.health.HoldDown;
@@ -577,12 +576,15 @@ public class SimAvailabilityTest {
         failEachAlive(stage, hangs, seconds);
     }
 
-    /** Lets time pass, in which each {@code alive} fails or hangs, and the {@code down} after it works. */
+    /**
+     * Lets time pass, in which each try of an {@code alive} fails or hangs. The runs that follow it at once work: its
+     * {@code down}, and the {@code alive} of the rest of its group.
+     */
     private static void failEachAlive(Stage stage, boolean hangs, int seconds) {
         ScriptBehavior good = ScriptBehavior.good(TIMING.guard().toNanos());
         ScriptBehavior bad = hangs ? good.withFaults(0, 1, 0) : good.withFaults(1, 0, 0);
         for (int millis = 0; millis < seconds * 1000; millis++) {
-            stage.a.scripts().scriptBehavior(stage.a.scripts().isRunning(it -> it.verb() == Verb.ALIVE) ? good : bad);
+            stage.a.scripts().scriptBehavior(stage.a.scripts().isRunning(_ -> true) ? good : bad);
             stage.sim.run(1);
         }
     }

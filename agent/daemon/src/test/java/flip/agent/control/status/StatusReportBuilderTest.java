@@ -551,7 +551,7 @@ class StatusReportBuilderTest {
     }
 
     @Test
-    void aMoveThatWaitsForDownNamesTheWaysOut() {
+    void aMoveThatWaitsForAStepNamesItsServer() {
         failStep(HoldingState.RELEASING, HoldingState.DOWN);
         intended = ImmutableList.of(OTHER);
         releasing = ImmutableList.of(SELF);
@@ -560,7 +560,7 @@ class StatusReportBuilderTest {
 
         assertThat(problem.message())
                 .contains("is waiting to move from flip to flip1: the `down` script fails on flip");
-        assertThat(problem.remedy()).contains("exits with 0", "kill -9");
+        assertThat(problem.remedy()).contains("Run `flip status` on flip").doesNotContain("kill -9");
         assertThat(problem.fields()).containsKey("partial");
     }
 
