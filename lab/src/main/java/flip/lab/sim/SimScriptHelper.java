@@ -111,7 +111,11 @@ final class SimScriptHelper {
                 released.add(step);
             }
         }
+        RunOutcome outcome = end.runOutcome();
         if (due.remove(step)) {
+            if (outcome instanceof RunOutcome.Cancelled) {
+                outcome = new RunOutcome.Unleased(outcome.took().plusNanos(1), "the lease is over");
+            }
             Run down = downOf(run);
             if (request != null && request != run.id()) {
                 requests.put(down.id(), request); // The agent has asked for that down meanwhile.
@@ -120,7 +124,7 @@ final class SimScriptHelper {
             start(down);
         }
         if (request != null) {
-            agent.accept(new Event.RunEnded(request, end.runOutcome()));
+            agent.accept(new Event.RunEnded(request, outcome));
         }
         return true;
     }

@@ -32,8 +32,7 @@ import java.util.function.Function;
  * <p>The monitor of the helper's supervisor guards this class.
  */
 final class ScriptRouter {
-    private static final String LOST_REASON =
-            "the script helper has run down, because the agent was late with the lease";
+    private static final String LOST_REASON = "its lease has ended, so the script helper has started its `down`";
 
     private final ItemRunner runner;
     private final FormerHelper former;
