@@ -3,7 +3,6 @@ package flip.agent.script;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.hash.Hashing;
-import com.google.common.io.MoreFiles;
 import flip.agent.os.HostBoot;
 import flip.agent.os.Threads;
 import flip.systems.catalog.DatumName;
@@ -29,7 +28,8 @@ import org.slf4j.LoggerFactory;
  * because there is nothing to stop.
  *
  * <p>Each item has an empty file, its <em>mark</em>, so that all of flip's processes can share the record without a
- * lock. The marks lie in a folder that is named after the boot, and need not survive a power cut.
+ * lock. A mark is named after its boot, so it need not survive a power cut. It takes no block of the disk, and its
+ * folder stays, so a full disk does not lose it.
  *
  * <p>The scripts matter more than their record. One thread therefore makes the changes in order, and a caller waits for
  * it only briefly, or not at all if the disk is known to hang. This class is thread-safe.
@@ -43,7 +43,11 @@ public final class StartedScripts {
     private static final Logger log = LoggerFactory.getLogger(StartedScripts.class);
 
     private final Path folder;
+    private final String bootPrefix;
     private final Executor writer;
+
+    /** Only the writer uses this. */
+    private boolean hasDeletedEarlierBoots;
 
     // The fields below are guarded by this.
 
@@ -57,7 +61,8 @@ public final class StartedScripts {
     private record Change(boolean isStarted, CompletableFuture<Boolean> result) {}
 
     StartedScripts(Path dataDir, String boot, Executor writer) {
-        this.folder = dataDir.resolve(FOLDER).resolve(boot);
+        this.folder = dataDir.resolve(FOLDER);
+        this.bootPrefix = boot + ".";
         this.writer = writer;
     }
 
@@ -143,10 +148,11 @@ public final class StartedScripts {
             if (!isStarted) {
                 return Files.deleteIfExists(mark(item));
             }
-            boolean isFirstOfBoot = !Files.isDirectory(folder);
+
             Files.createDirectories(folder);
             boolean isNew = mark(item).toFile().createNewFile();
-            if (isFirstOfBoot) {
+            if (!hasDeletedEarlierBoots) {
+                hasDeletedEarlierBoots = true;
                 deleteEarlierBoots();
             }
             return isNew;
@@ -157,9 +163,11 @@ public final class StartedScripts {
     }
 
     private void deleteEarlierBoots() {
-        try (Stream<Path> boots = Files.list(folder.resolveSibling(""))) {
-            for (Path earlier : boots.filter(it -> !it.equals(folder)).toList()) {
-                MoreFiles.deleteRecursively(earlier);
+        try (Stream<Path> marks = Files.list(folder)) {
+            for (Path earlier : marks.filter(
+                            it -> !String.valueOf(it.getFileName()).startsWith(bootPrefix))
+                    .toList()) {
+                Files.deleteIfExists(earlier);
             }
         } catch (IOException e) {
             log.debug("the marks of an earlier boot stay until the next one: {}", e.toString());
@@ -168,11 +176,11 @@ public final class StartedScripts {
 
     /** The name is a hash, because the id of an item may have any characters, and be too long for a file name. */
     private Path mark(DatumName item) {
-        return folder.resolve(Hashing.sha256()
-                .newHasher()
-                .putInt(item.system().length())
-                .putString(item.system() + item.datum(), UTF_8)
-                .hash()
-                .toString());
+        return folder.resolve(bootPrefix
+                + Hashing.sha256()
+                        .newHasher()
+                        .putInt(item.system().length())
+                        .putString(item.system() + item.datum(), UTF_8)
+                        .hash());
     }
 }

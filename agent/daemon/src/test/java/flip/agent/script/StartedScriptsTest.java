@@ -33,7 +33,10 @@ class StartedScriptsTest {
         inBoot("two").add(new DatumName("workers", "other"));
 
         assertThat(inBoot("two").contains(ITEM)).isFalse();
-        assertThat(dataDir.resolve("started-scripts/one")).doesNotExist();
+        assertThat(dataDir.resolve("started-scripts"))
+                .isDirectoryNotContaining("glob:**/one.*")
+                .isDirectoryContaining(
+                        it -> Files.isRegularFile(it) && it.toFile().length() == 0);
     }
 
     @Test
