@@ -49,6 +49,11 @@ class SimForecastTest {
             checker.crash(sim.host("b"), Set.copyOf(SimFixture.ids(servers)));
         }
 
+        void failCheck(String server) {
+            sim.host(server).health().kill("lock", spec.supervision().health().get(0));
+            checker.awaitCalm();
+        }
+
         void pause() {
             Order pause = Order.pause(new Order.Metadata("operator", 0, 0, ""));
             assertThat(checker.order(sim.host("b"), "a pause", draft -> draft.add(pause)))
@@ -83,11 +88,9 @@ class SimForecastTest {
                         "the health of the last server",
                         Mutant.of(FORECASTER, "health.isOutOfService() &&", "false &&"),
                         () -> brokenBy(3, Witness.NONE, it -> {
-                            it.sim
-                                    .host("b")
-                                    .health()
-                                    .kill("lock", it.spec.supervision().health().get(0));
-                            it.checker.awaitCalm();
+                            // An unhealthy server takes nothing over, so b must have the addresses before it fails.
+                            it.failCheck("a");
+                            it.failCheck("b");
                             it.crash("a");
                         })),
                 new Control(
@@ -130,6 +133,15 @@ class SimForecastTest {
         control.mutant().checkQuotes();
 
         assertThat(control.run().get()).isEmpty();
+    }
+
+    @Test
+    void anUnhealthyStandbyIsNotExpectedToTakeOver() {
+        assertThat(brokenBy(3, Witness.NONE, it -> {
+                    it.failCheck("b");
+                    it.crash("a");
+                }))
+                .isEmpty();
     }
 
     /** The reinstalled server answers, but has no vote until a quorum admits it, and there is none. */
