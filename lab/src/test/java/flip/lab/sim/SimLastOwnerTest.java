@@ -53,6 +53,25 @@ class SimLastOwnerTest {
     }
 
     @Test
+    void aLastOwnerWithANewDiskHasToBeHealthy() {
+        stage.host("a").health().kill(spec.name(), inSync);
+        stage.host("a").loseDisk();
+        stage.host("a").start();
+        stage.run(3 * A_WHILE);
+        assertThat(stage.host("c")
+                        .status()
+                        .orElseThrow()
+                        .view()
+                        .isUp(stage.host("a").id()))
+                .isTrue();
+        assertThat(holders()).isEmpty();
+
+        stage.host("a").health().recover(spec.name(), inSync);
+
+        awaitOn("a");
+    }
+
+    @Test
     void aStandbyThatRecoversStartsIt() {
         stage.host("b").health().recover(spec.name(), inSync);
 

@@ -12,7 +12,8 @@ import com.google.common.collect.ImmutableSortedSet;
  *
  * @param epoch epoch of the view for which the history was written; 0 if it is empty
  * @param systems for each system, the last owners of such groups. The numbers are indexes into its groups and its
- *     servers, in the document of the view. An empty set means that the last owner no longer belongs to the system
+ *     servers, in the document of the view. An empty set means that the last owner no longer belongs to the system, or
+ *     has lost its disk
  */
 public record OwnerHistory(
         long epoch, ImmutableSortedMap<String, ImmutableSortedMap<Integer, ImmutableSortedSet<Integer>>> systems) {

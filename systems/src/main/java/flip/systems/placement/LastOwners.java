@@ -18,7 +18,8 @@ import java.util.Optional;
  * <p>Usually the last owner is the present one, and the view needs no record. It has one for a group without an owner,
  * and for a group whose plan has changed during a pause, because nothing moves then. A group that has neither an owner
  * nor a record is new, and may start anywhere. The record outlasts the removal of its server from the system, since the
- * other copies are no more complete for that.
+ * other copies are no more complete for that. A server that returns with a new disk is treated like a removed one,
+ * because its copy may be empty, unless the system has no other server.
  */
 public final class LastOwners {
     private final SystemSpec spec;
@@ -47,7 +48,18 @@ public final class LastOwners {
 
     /** Returns the servers that last had a group, given its owners in that view; empty if the group is new. */
     static Optional<List<ServerId>> of(SystemSpec spec, View view, DataGroup group, List<ServerId> owners) {
-        return recorded(spec, view, group).or(() -> Optional.of(owners).filter(it -> !it.isEmpty()));
+        return recorded(spec, view, group)
+                .or(() -> Optional.of(owners).filter(it -> !it.isEmpty()))
+                .map(last -> last.stream()
+                        .filter(it -> spec.servers().size() == 1 || !hasNewDisk(view, it))
+                        .toList());
+    }
+
+    /** A former owner has been up, so it has a new identity if its present one has never been up. */
+    private static boolean hasNewDisk(View view, ServerId formerOwner) {
+        return view.stateOf(formerOwner)
+                .filter(it -> it.incarnation().number() == 0)
+                .isPresent();
     }
 
     private static Optional<List<ServerId>> recorded(SystemSpec spec, View view, DataGroup group) {
@@ -71,7 +83,7 @@ public final class LastOwners {
                                                 it,
                                                 Obstacles.of(spec, view, it, group)
                                                         .orElse("not ready")))
-                                .orElse("its last owner was removed")
+                                .orElse("its last owner was removed or has lost its disk")
                         + ", and flip does not run `alive` on another server that is unhealthy");
     }
 }

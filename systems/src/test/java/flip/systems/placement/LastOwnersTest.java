@@ -7,9 +7,11 @@ import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.HealthCondition;
+import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.Owners;
 import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.ServerState;
 import flip.membership.protocol.View;
 import flip.systems.Given;
 import flip.systems.catalog.ClusterSpec;
@@ -121,6 +123,30 @@ class LastOwnersTest {
         assertThat(owners("new")).isNotEmpty();
     }
 
+    @Test
+    void aLastOwnerThatIsReinstalledDuringAPauseIsLikeAnyOtherServer() {
+        follow("HUU");
+        order(it -> it.add(new Order(Order.Kind.PAUSE, "", "", "", note())));
+        follow(".UU");
+
+        admitWithNewDisk("a");
+        follow("UUU UUU");
+        order(it -> it.removeIf(any -> true));
+
+        assertThat(owners("x")).isEmpty();
+    }
+
+    @Test
+    void theOnlyServerOfASystemTakesItBackEvenWithANewDisk() {
+        document = document(0, "start_copy", List.of("a"), "x");
+        follow("HHH .HH");
+
+        admitWithNewDisk("a");
+        follow("UHH");
+
+        assertThat(owners("x")).isEqualTo("a");
+    }
+
     /** That version gives the item to b, and copies the record that names a. */
     @Test
     void aRecordThatVersionTwoHasCopiedNoLongerCounts() {
@@ -130,6 +156,12 @@ class LastOwnersTest {
         follow("UUU");
 
         assertThat(owners("x")).isEqualTo("b");
+    }
+
+    private void admitWithNewDisk(String server) {
+        view = Given.with(view, server, new ServerState(new Incarnation(99, 0), ServerState.State.OUT, true))
+                .with(view.exclusions(), view.conditions())
+                .with(view.owners());
     }
 
     private void follow(String views) {
