@@ -37,7 +37,8 @@ import java.util.stream.Stream;
  *   <li>A server that has its turn to reboot can hold a group only if no other server would serve as well.
  *   <li>During a pause, a group keeps its owners instead, unless an order, the configuration or a role moves it.
  *   <li>Where {@code alive} is the user's own, an unhealthy server can hold a group only if it had the group last, if
- *       the group has never had an owner, or if a new move names that server.
+ *       the group has never had an owner, or if a new move names that server. A last owner that has lost its disk
+ *       counts only if the system has no other server.
  *   <li>A view whose placement is due has the owners of the one before.
  * </ul>
  */
@@ -63,8 +64,14 @@ final class FitComesFirst implements Invariant {
         ClusterSpec document = truth.document(view.configVersion());
         ClusterSpec former = truth.document(before.configVersion());
         Map<DatumName, Move> previous = Maps.uniqueIndex(Move.ofAll(former, before), Move::datum);
-        LastOwnerTracker lastOwners =
-                new LastOwnerTracker(Optional.ofNullable(trackers.get(view.clusterId())), former, document);
+        Set<ServerId> reinstalled = Maps.filterEntries(
+                        before.serverStates(),
+                        it -> view.stateOf(it.getKey())
+                                .filter(now -> now.identity() != it.getValue().identity())
+                                .isPresent())
+                .keySet();
+        LastOwnerTracker lastOwners = new LastOwnerTracker(
+                Optional.ofNullable(trackers.get(view.clusterId())), former, document, reinstalled);
         trackers.put(view.clusterId(), lastOwners);
         for (SystemSpec spec : document.systems().values()) {
             Map<String, ImmutableList<ServerId>> owners = Placement.of(spec, view);

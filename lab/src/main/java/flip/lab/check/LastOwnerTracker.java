@@ -31,11 +31,18 @@ final class LastOwnerTracker {
 
     private final ClusterSpec former;
     private final ClusterSpec document;
+    private final Set<ServerId> reinstalled;
     private final Map<DatumName, List<ServerId>> before;
     private final Map<DatumName, List<ServerId>> after = new TreeMap<>();
 
-    /** Begins with what the tracker of the view before has found, if there was one. */
-    LastOwnerTracker(Optional<LastOwnerTracker> previous, ClusterSpec former, ClusterSpec document) {
+    /**
+     * Begins with what the tracker of the view before has found, if there was one.
+     *
+     * @param reinstalled servers that have another identity than in the view before
+     */
+    LastOwnerTracker(
+            Optional<LastOwnerTracker> previous, ClusterSpec former, ClusterSpec document, Set<ServerId> reinstalled) {
+        this.reinstalled = reinstalled;
         this.former = former;
         this.document = document;
         before = previous.map(it -> it.after).orElse(Map.of());
@@ -48,12 +55,17 @@ final class LastOwnerTracker {
      */
     Exemptions follow(SystemSpec spec, DataGroup group, Optional<Move> was, List<ServerId> owners) {
         Optional<List<ServerId>> last = was.map(it -> before.get(it.datum()))
-                .or(() -> was.<List<ServerId>>map(Move::to).filter(it -> !it.isEmpty()));
+                .or(() -> was.<List<ServerId>>map(Move::to).filter(it -> !it.isEmpty()))
+                .map(all -> all.stream()
+                        .filter(it -> spec.servers().size() == 1 || !reinstalled.contains(it))
+                        .toList());
         if (last.isEmpty() || !hasOwnAlive(spec)) {
             return new Exemptions(ImmutableSet.copyOf(spec.servers()), ImmutableSet.of());
         }
         Set<ServerId> named = named(spec, group, was.orElseThrow().datum());
-        boolean hasMoved = !owners.isEmpty() && (!document.revision().isPaused() || named.containsAll(owners));
+        boolean hasMoved = !owners.isEmpty()
+                && owners.stream().noneMatch(reinstalled::contains)
+                && (!document.revision().isPaused() || named.containsAll(owners));
         List<ServerId> remembered = hasMoved
                 ? owners
                 : last.get().stream().filter(spec.servers()::contains).toList();
