@@ -43,8 +43,8 @@ public final class SystemHealth {
     /**
      * Takes the checks in force. Unchanged ones keep their state.
      *
-     * @param isStarting whether this server has not acted on a view yet. If it has, and is healthy, it keeps its data
-     *     until a new check has its first result
+     * @param isStarting whether this server has not acted on a view yet, or is new to the system and has to prove its
+     *     health. Otherwise a healthy server keeps its data until a new check has its first result
      */
     public void configure(List<HealthCheck> configured, boolean isStarting) {
         // A server that is not known to serve counts as failed until its new checks pass, or others would release data

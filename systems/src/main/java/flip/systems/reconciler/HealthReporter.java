@@ -67,12 +67,26 @@ final class HealthReporter {
         isNeeded = true;
     }
 
-    /** Takes the health checks of the plan in force. */
-    void configureChecks(boolean isStarting) {
+    /** Takes the health checks of the plan in force. The test says in which systems this server is starting. */
+    void configureChecks(Predicate<String> isStarting) {
         Plan plan = desiredState.plan();
         plan.systemNames().forEach(this::fitness);
-        fitness.forEach(
-                (system, each) -> each.health().configure(plan.healthChecks(system, desiredState.self()), isStarting));
+        fitness.forEach((system, each) ->
+                each.health().configure(plan.healthChecks(system, desiredState.self()), isStarting.test(system)));
+    }
+
+    /**
+     * Returns whether the plan in force adds this server to an existing system in which only a healthy server takes
+     * over. Its copy may be empty, so it must not count as healthy before its checks have passed.
+     */
+    boolean mustProveHealth(String system, Plan before) {
+        SystemSpec was = before.systems().get(system);
+        SystemSpec spec = desiredState.plan().systems().get(system);
+        return was != null
+                && spec != null
+                && spec.needsHealthToTakeOver()
+                && !spec.isFollower()
+                && !was.servers().contains(desiredState.self());
     }
 
     /** Tells each {@link HoldDown} of the moves between two plans. */

@@ -165,7 +165,7 @@ public final class Reconciler {
                 trigger,
                 actions);
         holdings.sweep(leftBehind, foreign);
-        healthReporter.configureChecks(true);
+        healthReporter.configureChecks(_ -> true);
         states.planned();
     }
 
@@ -200,7 +200,8 @@ public final class Reconciler {
         settlement.planned(plan);
         actions.addAll(desiredState.planned(plan));
         if (!before.view().configVersion().equals(plan.view().configVersion())) {
-            healthReporter.configureChecks(!before.view().isFormed());
+            healthReporter.configureChecks(
+                    system -> !before.view().isFormed() || healthReporter.mustProveHealth(system, before));
         }
         pendingGroups.planned(now, plan);
         holdings.planned(plan);

@@ -14,6 +14,7 @@ import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ReleaseProgress;
 import flip.membership.protocol.Server;
+import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.Given;
@@ -74,6 +75,9 @@ final class ReconcilerFixture {
 
     /** Last report of a release that is not complete. */
     ReleaseProgress progress = ReleaseProgress.NONE;
+
+    /** Last report of this server's health. */
+    ServerConditions conditions = ServerConditions.NONE;
 
     /** Whether a run is called like "1 JOB", and not only by its datum. */
     boolean namesSteps;
@@ -254,6 +258,7 @@ final class ReconcilerFixture {
             return "settle " + settle.epoch();
         }
         if (action instanceof Action.Exclude exclude) {
+            conditions = exclude.conditions();
             return "exclude "
                     + exclude.exclusions().stream().map(group -> group.group()).toList();
         }

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedMap;
+import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.View;
@@ -18,11 +19,18 @@ import flip.systems.Given;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.Datum;
+import flip.systems.catalog.FailbackPolicy;
+import flip.systems.catalog.HealthCheck;
+import flip.systems.catalog.Program;
+import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Environment of scripts, and effects of a new configuration on the data of server a. */
 class ReconfigurationTest {
@@ -64,6 +72,30 @@ class ReconfigurationTest {
         assertThat(stage.releases("1")).containsExactly("alive 1");
         assertThat(stage.lastRun.configJson()).contains("eth1");
         assertThat(stage.lastRun.environment()).containsEntry("FLIP_CONFIG_interface", "eth1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"start_copy, b, RISING", "start_copy, a, FALLING", "ip_up, b, FALLING"})
+    void aServerThatJoinsASystemWithItsOwnAliveIsUnhealthyUntilItIsChecked(
+            String alive, String formerCarrier, Fitness reported) {
+        ResourceAgent scripts = new ResourceAgent.Scripts(alive, "down");
+        Duration second = Duration.ofSeconds(1);
+        HealthCheck inSync = new HealthCheck(
+                HealthCheck.Kind.PROCESS, ImmutableList.of("sync"), false, second, second, 2, 3, Fitness.UNFIT);
+        ClusterSpec before = clusterSpec(SERVERS, Given.withSteps(spec(List.of(formerCarrier), "1"), scripts));
+        ClusterSpec next = clusterSpec(
+                1,
+                SERVERS,
+                Given.withSteps(spec(List.of("a", "b"), "1"), scripts)
+                        .with(Supervision.of(ImmutableList.of(inSync), false, FailbackPolicy.MANUAL, Program.NONE)));
+        ReconcilerFixture stage = ReconcilerFixture.of("a");
+        stage.installs(view(1, before, "a", "b", "c"), before);
+        stage.reconcile();
+
+        stage.installs(view(2, next, "a", "b", "c"), next);
+        stage.reconcile();
+
+        assertThat(stage.conditions.healthOf("ip").fitness()).isEqualTo(reported);
     }
 
     /** Puts a version in force in which datum 1 has this config. */
