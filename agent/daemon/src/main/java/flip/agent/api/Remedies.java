@@ -9,6 +9,13 @@ public final class Remedies {
             "flip also runs `down` when it starts, in case something was left behind,"
                     + " so the script must exit with 0 when there is nothing to stop. Repair it, and flip tries again by itself.";
 
+    /** Says how to make a role check safe, in the same words for a file and for a running cluster. */
+    public static final String UNSAFE_ROLE_CHECK =
+            "Beside the role check, add an ordinary check that passes only while the service answers requests, such"
+                    + " as a command that runs pg_isready; a tcp or process check passes too early. If the role check asks"
+                    + " whoever chooses the primary, such as Patroni or a container scheduler, give it \"authoritative\": true"
+                    + " instead.";
+
     private Remedies() {}
 
     /** Returns the usual remedy for a code, in whole sentences. */
@@ -100,9 +107,7 @@ public final class Remedies {
             case MULTIPLE_PRIMARIES ->
                 "Demote all but one of them to replicas. If only one really is a primary, correct the role check,"
                         + " because the others pass it too.";
-            case ROLE_CHECK_UNSAFE ->
-                "Add an ordinary check that passes only while the service answers requests, and run `flip apply`. If the"
-                        + " role check asks whoever chooses the primary, such as Patroni, give it `\"authoritative\": true` instead.";
+            case ROLE_CHECK_UNSAFE -> UNSAFE_ROLE_CHECK + " Then run `flip apply`.";
             case FAILBACK_WAITING -> "To end the wait now, run `flip failback`.";
             case ALERT_FAILED -> "Repair the cause, and then send a test alert with `flip doctor --test-alert`.";
             case NOTIFY_FAILED ->

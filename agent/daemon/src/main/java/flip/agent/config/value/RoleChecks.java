@@ -1,5 +1,6 @@
 package flip.agent.config.value;
 
+import flip.agent.api.Remedies;
 import flip.agent.config.json.Problem;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.HealthCheck;
@@ -12,11 +13,7 @@ import java.util.List;
  * old data.
  */
 public final class RoleChecks {
-    public static final String REMEDY =
-            "Add an ordinary check that passes only while the service answers requests, such"
-                    + " as a command that runs pg_isready; a tcp or process check passes too early. If the role check asks"
-                    + " whoever chooses the primary, such as Patroni or a container scheduler, give it \"authoritative\": true"
-                    + " instead.";
+    public static final String REMEDY = Remedies.UNSAFE_ROLE_CHECK;
 
     private RoleChecks() {}
 

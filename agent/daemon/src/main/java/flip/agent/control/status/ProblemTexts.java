@@ -58,9 +58,8 @@ final class ProblemTexts {
             "Correct `routes` in flip.json, or connect that server to the network of the route's gateway.";
 
     private static final String ROLE_CHECK_ADVICE =
-            " If the check is meant to pass on only one server, give it \"role\": true, and no penalty."
-                    + " Also give it \"authoritative\": true if it asks Patroni or a container scheduler, or else add an"
-                    + " ordinary check that asks the service, such as pg_isready.";
+            " If the check is meant to pass on only one server, give it \"role\": true, and no penalty." + " "
+                    + Remedies.UNSAFE_ROLE_CHECK;
 
     private static final String OWNER_CHECK_ADVICE =
             " If the check tests the service that `alive` starts, move it from `health` to `check`, because an"
