@@ -385,12 +385,13 @@ final class ProblemTexts {
             return "Only a primary gets the address. Ask the tool that chooses it where it is, and make sure that flip runs there.";
         }
         return Primaries.lastOwners(spec, view).stream()
-                .filter(it -> !view.isUp(it))
+                .filter(it -> !view.health(it, spec.name()).isLiveReplica())
                 .findFirst()
-                .map(it ->
-                        ("The last primary, %s, may still run and take writes, because flip knows only that its agent is away."
-                                        + " Bring that agent back, or stop the database there before you promote a replica.")
-                                .formatted(it))
+                .map(it -> "The last primary, " + it + ", may still run and take writes, because "
+                        + (view.isUp(it)
+                                ? "its checks also fail if it only answers too slowly. Repair it"
+                                : "flip knows only that its agent is away. Bring that agent back")
+                        + ", or stop the database there before you promote a replica.")
                 .orElse("Only a primary gets the address, so bring the primary back or promote a replica.");
     }
 

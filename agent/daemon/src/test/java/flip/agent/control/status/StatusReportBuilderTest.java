@@ -30,6 +30,8 @@ import flip.membership.protocol.Grade;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.Incarnation;
+import flip.membership.protocol.Owners;
+import flip.membership.protocol.PrimaryHistory;
 import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
@@ -83,6 +85,7 @@ class StatusReportBuilderTest {
     private final Map<ServerId, ServerConditions> conditions = new TreeMap<>();
     private Optional<WitnessStatus> witness = Optional.empty();
     private Duration generationAge = Duration.ofMinutes(1);
+    private Owners owners = Owners.DEFAULT;
     private boolean isAddressInUse;
     private boolean formed = true;
     private boolean othersLeased = true;
@@ -203,7 +206,8 @@ class StatusReportBuilderTest {
                         2,
                         ImmutableSortedMap.of(SELF, up, OTHER, up),
                         exclusions)
-                .with(exclusions, conditions);
+                .with(exclusions, conditions)
+                .with(owners);
     }
 
     private ServerStatus server(AgreedState state, boolean suspected, ImmutableSet<Header.Flag> problems) {
@@ -813,6 +817,27 @@ class StatusReportBuilderTest {
         reports(SELF, HealthCondition.of(Fitness.FIT, "").withReady(false));
 
         assertThat(Readiness.obstacle(report())).isEmpty();
+    }
+
+    @Test
+    void noPromotionIsAdvisedUntilTheLastPrimaryIsKnownToBeAReplica() {
+        systems = new AgreedSpecReader(SELF).read("""
+                        {"servers": {"flip": {"ip": "127.0.0.1", "port": 1, "systems": ["ip"]}},
+                         "cluster": {"system": {"ip": {"alive": "ip_up", "down": "ip_down", "data": ["10.0.0.1"],
+                           "health": [{"command": "/bin/primary -q", "role": true}, {"command": "/bin/ready -q"}]}}}}
+                        """).systems().values().asList();
+        PrimaryHistory.Entry selfWasLast =
+                new PrimaryHistory.Entry(ImmutableSortedSet.of(), ImmutableSortedSet.of(0), ImmutableSortedSet.of());
+        owners = Owners.DEFAULT.with(PrimaryHistory.of(9, ImmutableSortedMap.of("ip", selfWasLast)));
+        intended = ImmutableList.of();
+        outage = NodeStatus.Outage.CERTAIN;
+        HealthCondition replica = HealthCondition.FIT.withRole(ServiceRole.STANDBY);
+
+        reports(SELF, replica.with(HealthCondition.Flag.REPLICA_UNCONFIRMED, true));
+        assertThat(report().problems()).anyMatch(it -> it.line().contains("The last primary, flip, may still run"));
+
+        reports(SELF, replica);
+        assertThat(report().problems()).anyMatch(it -> it.line().contains("back or promote a replica"));
     }
 
     private void reports(ServerId server, HealthCondition condition) {
