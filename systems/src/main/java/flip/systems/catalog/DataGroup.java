@@ -50,6 +50,11 @@ public record DataGroup(
         return Optional.empty();
     }
 
+    /** Returns whether the latest move names the server, and the former version of this group did not have it. */
+    public boolean hasNewMoveTo(ServerId server, DataGroup former) {
+        return move().filter(it -> it.isNewMoveTo(server, former.orders)).isPresent();
+    }
+
     /** Order that keeps the group away from the server. */
     public Optional<Order> blockingOrder(ServerId server) {
         for (Order order : orders) {

@@ -179,6 +179,21 @@ public record Order(Kind kind, String server, String system, String group, Metad
         return kind == Kind.MOVE || kind == Kind.DRILL;
     }
 
+    /**
+     * Returns whether this is an operator's move to that server, and is not among the former orders. Only a new move
+     * overrides a rule of placement, because an older one was given before the server became unhealthy or stale.
+     */
+    public boolean isNewMoveTo(ServerId target, Collection<Order> former) {
+        // The groups are not compared, because a new configuration may rename the group in an old order.
+        return kind == Kind.MOVE
+                && server.equals(target.value())
+                && former.stream()
+                        .noneMatch(it -> it.isMove()
+                                && it.system.equals(system)
+                                && it.server.equals(server)
+                                && it.note.equals(note));
+    }
+
     /** Returns whether the order empties its server. */
     public boolean isWholeDrain() {
         return kind == Kind.DRAIN || kind == Kind.REBOOT;

@@ -166,26 +166,12 @@ public final class PlacementRules {
             return choose(group, former, candidates.eligible(group), owners);
         }
         ImmutableSet<ServerId> eligible =
-                candidates.eligible(group, it -> last.get().contains(it) || isNewlyNamed(it, group, former));
+                candidates.eligible(group, it -> last.get().contains(it) || group.hasNewMoveTo(it, former));
         ImmutableList<ServerId> next = choose(group, former, eligible, owners);
         // A move that is ordered during a pause must still count when the pause ends.
         lastOwners.placed(
-                group, next, next.stream().anyMatch(it -> isNewlyNamed(it, group, former)) ? next : last.get());
+                group, next, next.stream().anyMatch(it -> group.hasNewMoveTo(it, former)) ? next : last.get());
         return next;
-    }
-
-    /**
-     * Returns whether this view brings a move of the group to the server. An older move does not count, because the
-     * operator ordered it before the server became unhealthy.
-     */
-    private static boolean isNewlyNamed(ServerId server, DataGroup group, DataGroup former) {
-        return group.move()
-                .filter(it -> it.kind() == Order.Kind.MOVE && it.server().equals(server.value()))
-                .filter(move -> former.orders().stream()
-                        .noneMatch(it -> it.isMove()
-                                && it.server().equals(move.server())
-                                && it.note().equals(move.note())))
-                .isPresent();
     }
 
     private ImmutableList<ServerId> choose(
@@ -237,7 +223,7 @@ public final class PlacementRules {
             return first; // Rule 2.
         }
         if (spec.needsHealthToTakeOver()
-                && isNewlyNamed(first, group, former)
+                && group.hasNewMoveTo(first, former)
                 && candidates.health(owner).best().isFailed()) {
             return first; // A drain cannot take the group from one unhealthy server to another, so a move has to.
         }

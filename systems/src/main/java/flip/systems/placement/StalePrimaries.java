@@ -9,7 +9,6 @@ import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServiceRole;
 import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
-import flip.systems.catalog.Order;
 import flip.systems.catalog.SystemSpec;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -87,7 +86,9 @@ final class StalePrimaries {
                 && !health(before, it).isLiveReplica()
                 && !lastOwners.contains(it));
         liveReplicas = serversThat(it -> health(view, it).isLiveReplica());
-        named = serversThat(it -> isNewlyNamed(it, former, document));
+        named = serversThat(server -> document.revision().orders().stream()
+                .anyMatch(it -> it.system().equals(spec.name())
+                        && it.isNewMoveTo(server, former.revision().orders())));
         isOwnerPrimary = lastOwners.stream().anyMatch(primaries::contains);
         // A proposer of version 2.0 ignores the report, so it may still be open when the owner goes.
         boolean isOverdue = lastOwners.stream()
@@ -118,22 +119,6 @@ final class StalePrimaries {
                         && (stale.contains(it) || isReplaced.test(it) || isPassedOver.test(it))),
                 indexes(it -> !isSettled && lastHolders.contains(it)),
                 indexes(it -> replicas.contains(it) && !(isSettled && owners.contains(it))));
-    }
-
-    /**
-     * Returns whether this document brings a new move to the server. An older move does not lift the mark, because the
-     * operator ordered it before the server became stale.
-     */
-    private boolean isNewlyNamed(ServerId server, ClusterSpec former, ClusterSpec document) {
-        Predicate<Order> namesIt = it -> it.kind() == Order.Kind.MOVE
-                && it.system().equals(spec.name())
-                && it.server().equals(server.value());
-        // The notes are compared, because a new configuration may rename the group in an old order.
-        return document.revision().orders().stream()
-                .filter(namesIt)
-                .anyMatch(move -> former.revision().orders().stream()
-                        .filter(namesIt)
-                        .noneMatch(it -> it.note().equals(move.note())));
     }
 
     private ImmutableSortedSet<Integer> indexes(Predicate<ServerId> test) {
