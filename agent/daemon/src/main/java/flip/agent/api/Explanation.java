@@ -44,7 +44,7 @@ public record Explanation(
     /**
      * One server.
      *
-     * @param role moved here, preferred, home, stand-in, copy, leader, primary, standby, or none
+     * @param role moved here, preferred, home, stand-in, copy, leader, primary, standby, unknown, or none
      * @param obstacle why it cannot have the datum, or comes after others; empty if there is none
      */
     public record Candidate(String server, String role, String obstacle) {}
@@ -137,6 +137,10 @@ public record Explanation(
 
         private String role(ServerId server) {
             if (spec.hasRoleCheck()) {
+                // The database of a server whose agent is gone may still run as a primary.
+                if (!view.isUp(server)) {
+                    return "unknown";
+                }
                 return Primaries.lacksRole(spec, view, server) ? "standby" : "primary";
             }
             if (isReplicated()) {
@@ -175,8 +179,17 @@ public record Explanation(
                     .or(() -> Optional.of(
                                     health.isWaiting() ? "waiting for the failback" : "possibly becoming unhealthy")
                             .filter(it -> !detail.isEmpty()))
-                    .map(it -> it + detail)
+                    .map(it -> it + detail + staleNote(server, health))
                     .orElse("");
+        }
+
+        /** A former primary whose log has diverged shows only as a replica that fails a check. */
+        private String staleNote(ServerId server, HealthCondition health) {
+            return health.failsCheck()
+                            && Primaries.lacksRole(spec, view, server)
+                            && Primaries.stale(spec, view).contains(server)
+                    ? "; it is also stale, and has to be rebuilt if it cannot follow the primary"
+                    : "";
         }
 
         private String reason() {
@@ -250,6 +263,11 @@ public record Explanation(
                     afterLoss(server).ifPresent(lines::add);
                     break;
                 }
+            }
+            if (owners.isEmpty() && LastOwners.whyUnowned(spec, view, group).isPresent()) {
+                lines.add("to an unhealthy server, whose data may be out of date, after `"
+                        + ShellQuoting.flip("move", spec.name(), spec.displayName(group.name()), "SERVER")
+                        + "`");
             }
             if (group.movedTo().filter(to -> !to.equals(home())).isPresent()) {
                 lines.add("to its preferred server "

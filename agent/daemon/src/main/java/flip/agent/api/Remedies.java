@@ -14,7 +14,12 @@ public final class Remedies {
             "Beside the role check, add an ordinary check that passes only while the service answers requests, such"
                     + " as a command that runs pg_isready; a tcp or process check passes too early. If the role check asks"
                     + " whoever chooses the primary, such as Patroni or a container scheduler, give it \"authoritative\": true"
-                    + " instead.";
+                    + " instead, which needs flip 3.0.0 on all servers.";
+
+    /** Follows the failed check of a stale server, because repairing that check may take a new copy of the data. */
+    public static final String STALE_AND_UNHEALTHY =
+            "This server is also stale: it may lack the writes of another primary. If it cannot follow the present"
+                    + " primary as a replica, it has to be rebuilt from that primary.";
 
     private Remedies() {}
 

@@ -169,10 +169,13 @@ final class FailoverTexts {
                 .ownership()
                 .follow()
                 .map(path -> "The downtime includes the wait for a leader of " + path + " on a healthy server.")
-                .orElse(
-                        spec.hasRoleCheck()
-                                ? "The downtime includes the wait for a primary."
-                                : "No server could take over. Check whether a server is drained, or add the system to"
-                                        + " one more server.");
+                .orElse(spec.hasRoleCheck() ? "The downtime includes the wait for a primary." : standbyAdvice(spec));
+    }
+
+    private static String standbyAdvice(SystemSpec spec) {
+        return spec.needsHealthToTakeOver() && spec.servers().size() > 1
+                ? "No server could take over. Check whether the standby is down, drained or unhealthy. To use an"
+                        + " unhealthy one anyway, whose data may be out of date, run `flip move ADDRESS SERVER`."
+                : "No server could take over. Check whether a server is drained, or add the system to one more server.";
     }
 }

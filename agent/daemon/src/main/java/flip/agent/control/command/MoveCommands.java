@@ -71,6 +71,12 @@ final class MoveCommands {
                     ? clause.get() + ", and is kept there"
                     : outcome.message(clause);
         }
+
+        /** A dry run needs no warning, because its answer lists what would not be served. */
+        @Override
+        public List<String> warnings(Outcome outcome) {
+            return outcome.isDryRun() ? List.of() : MoveText.healthWarnings(outcome.moves(), outcome.before());
+        }
     }
 
     /** The command that repeats the operator's present move of a group. */

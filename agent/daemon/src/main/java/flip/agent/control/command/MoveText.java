@@ -5,6 +5,7 @@ import flip.agent.config.edit.ConfigDifferences;
 import flip.agent.os.IpAddress;
 import flip.agent.runtime.ClusterAccess.Agreed;
 import flip.membership.protocol.Fitness;
+import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ConfiguredDatum;
@@ -17,7 +18,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -69,6 +72,21 @@ final class MoveText {
             }
         }
         return warnings;
+    }
+
+    /** Names the servers that get data although they are unhealthy. */
+    static List<String> healthWarnings(List<Move> moves, Agreed agreed) {
+        Set<String> warnings = new TreeSet<>();
+        for (Move move : moves) {
+            String system = move.datum().system();
+            for (ServerId server : move.gainers()) {
+                HealthCondition health = agreed.view().health(server, system);
+                if (health.now().isFailed()) {
+                    warnings.add(health.sentence(server, system));
+                }
+            }
+        }
+        return List.copyOf(warnings);
     }
 
     /** Warns of the moves that only an election or later reports decide. */

@@ -289,6 +289,9 @@ final class ProblemTexts {
                 .with("fitness", health.word())
                 .with("reason", health.fullReason());
         if (health.has(HealthCondition.Flag.CHECK_FAILS)) {
+            if (finding.code() == ProblemCode.UNFIT && isStale(finding)) {
+                return problem.withRemedy(Remedies.STALE_AND_UNHEALTHY + " " + problem.remedy());
+            }
             boolean mayBeWrongKind = finding.code() == ProblemCode.UNFIT && health.role() == ServiceRole.UNKNOWN;
             return mayBeWrongKind ? problem.withRemedy(problem.remedy() + otherKindOfCheck(finding)) : problem;
         }
@@ -299,6 +302,12 @@ final class ProblemTexts {
             return problem.withRemedy(UNSET_ROUTE_REMEDY);
         }
         return health.has(HealthCondition.Flag.NO_ROUTE) ? problem.withRemedy(NO_ROUTE_REMEDY) : problem;
+    }
+
+    private boolean isStale(Finding finding) {
+        return systemOf(finding)
+                .filter(it -> Primaries.stale(it, status.view()).contains(server(finding)))
+                .isPresent();
     }
 
     /** If {@code alive} starts the service, a role check on it would pass nowhere once the owner has failed. */

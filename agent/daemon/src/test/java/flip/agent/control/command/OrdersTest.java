@@ -449,6 +449,19 @@ class OrdersTest {
     }
 
     @Test
+    void aMoveToAnUnhealthyServerWarnsOfIt() {
+        ServerConditions dead = new ServerConditions(
+                ImmutableSortedMap.of("job", HealthCondition.of(Fitness.UNFIT, "dead")),
+                ImmutableSortedSet.of(),
+                ImmutableSortedSet.of());
+        cluster.conditions = Map.of(new ServerId("a"), dead, new ServerId("b"), dead, new ServerId("c"), dead);
+
+        assertThat(cluster.order("'command': 'move', 'datum': '1', 'server': 'b'")
+                        .warnings())
+                .containsExactly("b is unhealthy, so it cannot serve system job: dead");
+    }
+
+    @Test
     void aRepeatedMoveIsUndoneByAFailback() {
         String move = "'command': 'move', 'datum': '1', 'server': 'c'";
         cluster.order(move);

@@ -840,6 +840,28 @@ class StatusReportBuilderTest {
         assertThat(report().problems()).anyMatch(it -> it.line().contains("back or promote a replica"));
     }
 
+    @Test
+    void aStaleServerThatFailsItsCheckIsToldToBeRebuilt() {
+        systems = new AgreedSpecReader(SELF).read("""
+                        {"servers": {"flip": {"ip": "127.0.0.1", "port": 1, "systems": ["ip"]}},
+                         "cluster": {"system": {"ip": {"alive": "ip_up", "down": "ip_down", "data": ["10.0.0.1"],
+                           "health": [{"command": "/bin/primary -q", "role": true}, {"command": "/bin/ready -q"}]}}}}
+                        """).systems().values().asList();
+        reports(
+                SELF,
+                HealthCondition.of(Fitness.UNFIT, "has not streamed")
+                        .withRole(ServiceRole.STANDBY)
+                        .with(HealthCondition.Flag.CHECK_FAILS, true));
+        assertThat(report().problems()).noneMatch(it -> it.line().contains("stale"));
+
+        PrimaryHistory.Entry selfIsStale =
+                new PrimaryHistory.Entry(ImmutableSortedSet.of(0), ImmutableSortedSet.of(), ImmutableSortedSet.of());
+        owners = Owners.DEFAULT.with(PrimaryHistory.of(9, ImmutableSortedMap.of("ip", selfIsStale)));
+
+        assertThat(report().problems())
+                .anySatisfy(it -> assertThat(it.line()).contains("has not streamed", "also stale", "rebuilt"));
+    }
+
     private void reports(ServerId server, HealthCondition condition) {
         conditions.put(
                 server,
