@@ -30,7 +30,7 @@ class ItemRunnerTest {
 
     @Test
     void anItemCountsAsStartedFromBeforeItsAliveUntilADownSucceeds() throws IOException {
-        scripts.with("up", "ls ../started-scripts/boot | wc -l", "exit 1")
+        scripts.with("up", "ls ../started-scripts | wc -l", "exit 1")
                 .with("stuck", "exit 1")
                 .with("down", "true");
 
