@@ -568,7 +568,8 @@ public class SimAvailabilityTest {
 
         addAddressThatKeepsFailing(stage, false, 20);
 
-        assertThat(stage.a.scripts().count()).isBetween(4L, 44L);
+        // Each try runs alive and down for the new address, and then alive again for the other one.
+        assertThat(stage.a.scripts().count()).isBetween(4L, 66L);
     }
 
     private static void addAddressThatKeepsFailing(Stage stage, boolean hangs, int seconds) {
