@@ -76,7 +76,6 @@ class ApplyTest {
             'ip_driver'           | 'ip_driver', 'conflict': 'report'                    | `yield`
             'fence': 'off',       | ""                                                   | `fence`
             5000                  | 4000                                                 | `fence`
-            'guard': 400          | 'guard': 300                                         | `guard`
             """)
     void aRemovalOrAWeakerProtectionNeedsForce(String old, String replacement, String risk) {
         String text = FILE.replace(old, replacement);
@@ -215,6 +214,7 @@ class ApplyTest {
             ""             | ""             | ""            | 'guard': 2000, | false
             ""             | ""             | 'guard': 400, | ""             | false
             'guard': 2000, | ""             | ""            | 'guard': 2000, | false
+            'guard': 400,  | ""             | 'guard': 300, | ""             | false
             ""             | 'guard': 2000, | ""            | ""             | false
             ""             | 'guard': 2000, | ""            | 'guard': 1000, | true
             'guard': 2000, | ""             | ""            | 'guard': 1000, | true
