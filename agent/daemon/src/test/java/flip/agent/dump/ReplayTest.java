@@ -16,6 +16,7 @@ import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.membership.witness.WitnessAnswer;
+import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Step;
 import flip.systems.event.Event;
 import flip.systems.event.RunOutcome;
@@ -250,6 +251,8 @@ class ReplayTest {
                 new Event.LingerBegan("a system", "a datum", text),
                 new Event.ConnectionsLeft("a system", "a datum", 7),
                 new Event.LeaveAtOnce(),
+                new Event.LeftRunning(ImmutableSortedSet.of(new DatumName("a system", "a datum"))),
+                new Event.StopConfirmed(ImmutableSortedSet.of(new DatumName("a system", "a datum"))),
                 new Event.DriverStarted(text),
                 new Event.WitnessAnswered(new WitnessAnswer.Stored(1, text)),
                 new Event.WitnessAnswered(new WitnessAnswer.Probed(2, true, false, true)),
