@@ -67,6 +67,27 @@ class GapInPauseTest {
     }
 
     @Test
+    void nothingIsTakenBackWhileALostServerHasNotBeenFenced() {
+        OperatedCluster fenced = new OperatedCluster(Given.stopping(Given.spec(OperatedCluster.IDS, "x", "y"))
+                .with(Supervision.of(
+                        ImmutableList.of(), false, FailbackPolicy.MANUAL, new Program(ImmutableList.of("off")))));
+        fenced.pause();
+        fenced.all.cut("c");
+        fenced.all.passes(OperatedCluster.A_WHILE);
+        fenced.all.cut("a");
+        fenced.all.passes(OperatedCluster.A_WHILE);
+
+        fenced.all.heal();
+        fenced.all.cut("c");
+        fenced.all.passes(OperatedCluster.A_WHILE);
+        assertThat(fenced.all.table()).isEmpty();
+
+        fenced.all.heal();
+        fenced.all.passes(OperatedCluster.A_WHILE);
+        assertThat(fenced.all.table()).containsExactly("x a", "y b");
+    }
+
+    @Test
     void anAddressThatAnswersIsLeftWhereItIs() {
         cluster.pause();
         cut("a");

@@ -383,6 +383,7 @@ final class Acquirer {
                         .isPresent()
                 && !awaitingInterface.contains(placed.spec().name())
                 && fences.allow(placed.spec())
+                && (!desiredState.isPaused() || fences.allowDuringPause(placed.spec(), context.snapshot()))
                 && guards.awaited(placed).isEmpty()
                 && !Leadership.lacksLock(placed.spec(), desiredState.plan().view(), self)
                 && hasRole(placed.spec())

@@ -92,9 +92,7 @@ public final class Fences {
         boolean leased = snapshot.isUp(self) && snapshot.isLeased(now);
         Moment until = open.merge(
                 fence, leased ? now.plus(spec.supervision().fence().timeout()) : Moment.FOREVER, Moment::earlier);
-        if (hasReturned(fence, snapshot)
-                || spec.servers().stream()
-                        .anyMatch(by -> view.conditionsOf(by).fenced().contains(fence))) {
+        if (hasEndedElsewhere(spec, fence, snapshot)) {
             ended.add(fence);
         } else if (!until.isAfter(now) && ended.add(fence)) {
             timedOut.add(fence);
@@ -128,6 +126,13 @@ public final class Fences {
                 due.add(fence);
             }
         }
+    }
+
+    private static boolean hasEndedElsewhere(SystemSpec spec, Fence fence, MembershipSnapshot snapshot) {
+        return hasReturned(fence, snapshot)
+                || spec.servers().stream()
+                        .anyMatch(
+                                by -> snapshot.view().conditionsOf(by).fenced().contains(fence));
     }
 
     /**
@@ -183,6 +188,14 @@ public final class Fences {
         return open.isEmpty()
                 || spec.policy() != SystemSpec.NoQuorumPolicy.STOP
                 || open.keySet().stream().noneMatch(fence -> fence.system().equals(spec.name()));
+    }
+
+    /** Returns whether data of the system may be taken back during a pause, in which no fence runs or times out. */
+    boolean allowDuringPause(SystemSpec spec, MembershipSnapshot snapshot) {
+        return spec.policy() != SystemSpec.NoQuorumPolicy.STOP
+                || !spec.supervision().fence().isPresent()
+                || needed(spec, snapshot).stream()
+                        .allMatch(it -> ended.contains(it) || hasEndedElsewhere(spec, it, snapshot));
     }
 
     boolean isAnyOpen() {
