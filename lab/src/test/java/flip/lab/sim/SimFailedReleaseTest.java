@@ -217,7 +217,9 @@ class SimFailedReleaseTest {
         stage.sim.cluster().holds().end(stage.a.id(), new DatumStep(BILLING, Step.SCRIPTS));
         stage.a.deliver(new Event.StopConfirmed(ImmutableSortedSet.of(BILLING)));
 
-        stage.sim.until(() -> !stage.holders(BILLING).isEmpty());
+        stage.awaitMove();
+        stage.sim.run(10 * LONG_MILLIS);
+        assertThat(stage.holders(BILLING)).containsExactly("b");
         assertThat(stage.a.node().orElseThrow().failingScripts()).isEmpty();
     }
 

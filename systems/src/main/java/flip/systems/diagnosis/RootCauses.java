@@ -40,7 +40,7 @@ final class RootCauses {
         NO_TOOL,
         /** A datum has failed on a server. */
         FAILED,
-        /** Some server cannot release a datum. */
+        /** Some server cannot release a certain datum, or a certain server cannot release some datum. */
         UNRELEASED,
         /** A system has a stale primary. */
         STALE
@@ -148,6 +148,7 @@ final class RootCauses {
             case RELEASE_FAILED, TWO_OWNERS ->
                 List.of(
                         new Condition(Kind.UNRELEASED, "", datum(finding)),
+                        Condition.ofServer(Kind.UNRELEASED, server),
                         new Condition(Kind.FAILED, server, datum(finding)));
             case STALE_PRIMARY -> List.of(new Condition(Kind.STALE, "", system));
             default -> List.of();
@@ -173,7 +174,8 @@ final class RootCauses {
             case LINK_SILENT -> List.of(cutOff, Condition.ofServer(Kind.NO_CARRIER, server));
             case SERVER_DOWN, NOT_JOINED -> server.equals(self) ? List.of(cutOff, hindered) : List.of(hindered);
             case SERVER_SUSPECTED -> List.of(cutOff, hindered);
-            case SERVER_BEHIND, NO_LEASE -> List.of(cutOff, hindered, noQuorum);
+            case SERVER_BEHIND -> List.of(cutOff, hindered, noQuorum, Condition.ofServer(Kind.UNRELEASED, server));
+            case NO_LEASE -> List.of(cutOff, hindered, noQuorum);
             case OUTAGE, NOT_HELD ->
                 List.of(
                         cutOff,

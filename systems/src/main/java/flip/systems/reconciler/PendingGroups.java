@@ -51,6 +51,13 @@ public final class PendingGroups {
         of(placed).failed(now, retries);
     }
 
+    /** Asks that this server is not given the group, although its {@code alive} has not failed. */
+    void exclude(Moment now, PlacedGroup placed) {
+        PendingGroup pendingGroup = of(placed);
+        pendingGroup.failedWhileHeld(now, 1, true);
+        planned(pendingGroup, placed);
+    }
+
     /**
      * Returns whether one of these servers could serve the group in place of this one. That is never so for a
      * replicated group, which is on all servers anyway.
@@ -95,16 +102,20 @@ public final class PendingGroups {
         for (PendingGroup pendingGroup : pendingGroups.values()) {
             PlacedGroup placed = Objects.requireNonNull(
                     plan.groups().get(pendingGroup.placed().name()));
-            List<ServerId> asFit = placed.owners().stream()
-                    .filter(it -> !isFitterThan(it, placed.spec()))
-                    .toList();
-            pendingGroup.planned(placed, canAnotherHave(placed, asFit));
+            planned(pendingGroup, placed);
             if (placed.owners().contains(self)) {
                 pendingGroup.givenHere(now);
             } else {
                 pendingGroup.stopWaiting();
             }
         }
+    }
+
+    private void planned(PendingGroup pendingGroup, PlacedGroup placed) {
+        List<ServerId> asFit = placed.owners().stream()
+                .filter(it -> !isFitterThan(it, placed.spec()))
+                .toList();
+        pendingGroup.planned(placed, canAnotherHave(placed, asFit));
     }
 
     /**

@@ -446,7 +446,7 @@ public final class Reconciler {
         // A report of progress changes nothing that a group waits for here, so it needs no full run.
         if (trigger.isNeeded(now, snapshot) || !settlement.wakeAt().isAfter(now)) {
             reconciliations++;
-            if (unreleased.abandonConfirmed()) {
+            if (unreleased.abandonConfirmed(now, pendingGroups)) {
                 trigger.change();
             }
             reconcile(now, snapshot, trigger.isFullRunNeeded(now, snapshot), trigger.begin());

@@ -92,9 +92,10 @@ final class UnreleasedScripts {
 
     /**
      * Gives up the release of the confirmed data, before their {@code down} could start again. Returns whether there
-     * were any.
+     * were any. The script is still broken, so this server stays excluded from their groups, as after a failed
+     * {@code alive}.
      */
-    boolean abandonConfirmed() {
+    boolean abandonConfirmed(Moment now, PendingGroups pendingGroups) {
         if (confirmed.isEmpty()) {
             return false;
         }
@@ -106,6 +107,7 @@ final class UnreleasedScripts {
             } else if (confirmed.contains(name)) {
                 holdings.abandon(holding);
                 forget(name);
+                desiredState.plan().find(name).ifPresent(placed -> pendingGroups.exclude(now, placed));
                 actions.add(new Action.Publish(new Notice.Generic(
                                 Notice.Code.STOP_CONFIRMED,
                                 name + " counts as released, because an operator has confirmed that it has stopped")

@@ -54,7 +54,8 @@ class FailedDownTest {
                 .contains("no `down` script is failing for billing on flip1");
         assertThat(fixture.ask("flip", "release", "--stopped", "worker/billing"))
                 .contains("flip now counts worker/billing as released");
-        fixture.awaitStatus("flip2", it -> it.verdict().equals("healthy"));
+        await().atMost(ClusterExtension.TIMEOUT).until(() -> Files.exists(workers.resolve("flip1")));
+        fixture.awaitStatus("flip2", it -> it.verdict().equals("degraded"));
     }
 
     @Test
