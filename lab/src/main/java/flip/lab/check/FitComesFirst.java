@@ -1,6 +1,7 @@
 package flip.lab.check;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Maps;
 import flip.membership.protocol.Grade;
 import flip.membership.protocol.HealthCondition;
@@ -103,7 +104,7 @@ final class FitComesFirst implements Invariant {
                                 && to.contains(new ServerId(it.server())));
                 LastOwnerTracker.Exemptions exemptions = lastOwners.follow(spec, group, was, to);
                 if (document.revision().isPaused() && !view.owners().isDue() && mayStayInPause(spec, group, from)) {
-                    if (Set.copyOf(from).equals(Set.copyOf(to))) {
+                    if (ImmutableSet.copyOf(from).equals(ImmutableSet.copyOf(to))) {
                         continue;
                     }
                     if (!isOrdered) {

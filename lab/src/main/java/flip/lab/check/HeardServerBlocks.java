@@ -1,6 +1,7 @@
 package flip.lab.check;
 
 import com.google.common.collect.Comparators;
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Sets;
 import com.google.common.collect.Table;
 import com.google.common.collect.TreeBasedTable;
@@ -13,7 +14,7 @@ import flip.systems.catalog.Verb;
 import flip.systems.event.Run;
 import flip.systems.status.NodeStatus;
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
@@ -31,13 +32,13 @@ final class HeardServerBlocks implements Invariant {
         private Duration pingedAt = Duration.ZERO;
 
         /** What the other server should have released when it answered last. */
-        private Set<Hold> overdue = Set.of();
+        private Set<Hold> overdue = ImmutableSet.of();
 
         /** What it had already held too long at the answer before, if the last answer is to the latest ping. */
-        private Set<Hold> answering = Set.of();
+        private Set<Hold> answering = ImmutableSet.of();
 
         /** The same for the last such answer that has arrived. */
-        private Set<Hold> heard = Set.of();
+        private Set<Hold> heard = ImmutableSet.of();
 
         private Duration heardPingAt = Duration.ZERO;
     }
@@ -47,7 +48,7 @@ final class HeardServerBlocks implements Invariant {
     /** The rows are the servers that ping. */
     private final Table<ServerId, ServerId, Exchange> exchanges = TreeBasedTable.create();
 
-    private final Set<Hold> fenced = new HashSet<>();
+    private final Set<Hold> fenced = new LinkedHashSet<>();
 
     HeardServerBlocks(GroundTruth truth) {
         this.truth = truth;
@@ -64,7 +65,7 @@ final class HeardServerBlocks implements Invariant {
             Exchange exchange = exchanges.row(server).computeIfAbsent(to, _ -> new Exchange());
             exchange.pingNumber = message.header().sequenceNumber();
             exchange.pingedAt = truth.elapsed();
-            exchange.answering = Set.of();
+            exchange.answering = ImmutableSet.of();
         } else if (message.body() instanceof Message.Ack ack) {
             Exchange exchange = exchanges.get(to, server);
             if (exchange != null && exchange.pingNumber == ack.pingNumber()) {
@@ -78,11 +79,11 @@ final class HeardServerBlocks implements Invariant {
     private Set<Hold> overdue(ServerId server) {
         Set<Hold> scripts = truth.holds().ofScripts(server);
         if (scripts.isEmpty()) {
-            return Set.of();
+            return ImmutableSet.of();
         }
         boolean isLeaseOver = truth.elapsed().compareTo(truth.leaseEnd(server).granted()) > 0;
         long incarnation = truth.incarnation(server);
-        return Set.copyOf(
+        return ImmutableSet.copyOf(
                 Sets.filter(scripts, it -> isLeaseOver || it.incarnation().number() != incarnation));
     }
 

@@ -9,7 +9,7 @@ import flip.systems.catalog.Step;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -150,7 +150,7 @@ public final class Holds {
 
     /** The holds of scripts on that server. This is asked for each answer to a ping, so it must be quick. */
     Set<Hold> ofScripts(ServerId server) {
-        Set<Hold> holds = new HashSet<>();
+        Set<Hold> holds = new LinkedHashSet<>();
         byThing.forEach((step, holders) -> {
             Hold hold = step.step() == Step.SCRIPTS ? holders.get(server) : null;
             if (hold != null) {

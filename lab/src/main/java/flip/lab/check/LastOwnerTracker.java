@@ -1,5 +1,6 @@
 package flip.lab.check;
 
+import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
@@ -45,7 +46,7 @@ final class LastOwnerTracker {
         this.reinstalled = reinstalled;
         this.former = former;
         this.document = document;
-        before = previous.map(it -> it.after).orElse(Map.of());
+        before = previous.map(it -> it.after).orElse(ImmutableMap.of());
     }
 
     /**

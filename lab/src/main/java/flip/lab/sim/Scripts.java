@@ -1,5 +1,6 @@
 package flip.lab.sim;
 
+import com.google.common.collect.ImmutableSet;
 import flip.lab.check.DatumStep;
 import flip.lab.check.Holds;
 import flip.lab.check.ReleaseBlocker;
@@ -331,7 +332,7 @@ final class Scripts {
 
     /** The host has crashed. */
     void crash() {
-        kill(Set.of());
+        kill(ImmutableSet.of());
         holds.wipe(server);
     }
 

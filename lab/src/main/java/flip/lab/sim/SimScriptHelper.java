@@ -1,5 +1,6 @@
 package flip.lab.sim;
 
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import flip.lab.check.DatumStep;
@@ -155,7 +156,7 @@ final class SimScriptHelper {
         runs.values().removeIf(it -> !guarded.containsKey(DatumStep.of(it)));
         releaseAll();
         guarded.clear();
-        return Set.copyOf(runs.keySet());
+        return ImmutableSet.copyOf(runs.keySet());
     }
 
     private void releaseAll() {

@@ -11,6 +11,7 @@ import flip.systems.catalog.DatumName;
 import flip.systems.event.RunOutcome;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -56,7 +57,7 @@ class ScriptSupervisorTest {
 
         hold();
         assertThat(agent.folder.resolve("got"))
-                .usingCharset("UTF-8")
+                .usingCharset(StandardCharsets.UTF_8)
                 .content()
                 .startsWith("mail queue||a b\n%")
                 .endsWith("|-Dof=agent|");
