@@ -121,7 +121,7 @@ class SimStepsTest {
         stage.run(2_000);
         stage.host("a").kill();
         awaitTakeover(stage);
-        assertThat(steps(stage, "a")).containsOnly(Step.SCRIPTS);
+        assertThat(steps(stage, "a")).isEmpty();
     }
 
     private static void awaitTakeover(SimFixture stage) {
