@@ -206,7 +206,7 @@ class SimWitnessTest {
     @Test
     void aDownThatFailsAtTheStartHoldsUpNoOtherServer() {
         SimFixture pair = pair("x", "y");
-        pair.host("a").kill();
+        pair.host("a").crash();
         pair.host("a").scripts().scriptBehavior(ScriptBehavior.good(1_000_000).withFaults(1, 0, 0));
 
         pair.host("a").start();
