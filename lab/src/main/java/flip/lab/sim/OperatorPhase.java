@@ -131,7 +131,7 @@ final class OperatorPhase {
 
     /** A rebuild without a primary ends no mark, so the operator has to name a new primary that is stale. */
     private void overrideStaleMarks() {
-        View view = cluster.checks().chosenViews().highest().orElseThrow();
+        View view = cluster.checks().chosenViews().highest().orElse(View.NONE);
         for (SystemSpec spec : monitor.document().systems().values()) {
             if (!spec.groups().isEmpty()
                     && !spec.servers().isEmpty()

@@ -178,7 +178,7 @@ class MutantControlsTest {
                         Mutant.of("flip.systems.reconciler.Acquirer", "if (!blocking.isEmpty())", "if (false)"),
                         () -> SMALL.always(Fault.SCRIPT_FAILURE, Fault.GUARD, ISOLATION)
                                 .only(ISOLATION),
-                        1));
+                        15));
     }
 
     /** Further controls of rules of the protocol. */
