@@ -685,9 +685,9 @@ public final class Node {
         return reconciler.health(system).isConnected() && reconciler.links().isUsable(system);
     }
 
-    /** Moment until which this server was able to serve a system; empty unless it is unfit. */
+    /** See {@link Reconciler#lastServed}. */
     public Optional<Moment> lastServed(String system) {
-        return reconciler.health(system).lastServed();
+        return reconciler.lastServed(system);
     }
 
     /** Servers, this one too, that are refused because their state is an old copy. */

@@ -44,6 +44,8 @@ public final class Holdings {
     /** The steps of each datum, by position. Steps that have never begun may be missing at the end. */
     private final Map<DatumName, List<Holding>> holdings = new TreeMap<>();
 
+    private final Set<String> acquiredSystems = new TreeSet<>();
+
     /** Held jobs of groups. */
     private final Map<DataGroupName, Holding> groupJobs = new TreeMap<>();
 
@@ -174,7 +176,15 @@ public final class Holdings {
         unindex(holding);
         Holding.RunResult result = holding.ended(now, verb, runOutcome);
         index(holding);
+        if (result == Holding.RunResult.ACQUIRED) {
+            acquiredSystems.add(holding.name().system());
+        }
         return result;
+    }
+
+    /** Returns whether this agent has acquired a datum of the system since it started. */
+    boolean hasAcquired(String system) {
+        return acquiredSystems.contains(system);
     }
 
     /**

@@ -754,6 +754,14 @@ public final class Reconciler {
                         .anyMatch(it -> it.name().system().equals(system)));
     }
 
+    /**
+     * Returns the moment until which this server was able to serve a system. It is empty unless the server is unfit,
+     * and also if only an earlier agent has served, because the checks may have failed long before this one started.
+     */
+    public Optional<Moment> lastServed(String system) {
+        return health(system).lastServed().filter(_ -> holdings.hasAcquired(system));
+    }
+
     /** Returns whether the start sweep is over. */
     public boolean isSwept() {
         return swept;
