@@ -84,7 +84,9 @@ class SystemdStopTest {
                 ExecStop=/bin/sleep 600
                 TimeoutStopSec=600
                 """);
-        host.run("systemctl daemon-reload; systemctl start hold; systemctl --no-block start poweroff.target");
+        // The host has no such targets. For systemd, a shutdown is a pending start of shutdown.target.
+        host.write("/etc/systemd/system/shutdown.target", "[Unit]\nDefaultDependencies=no");
+        host.run("systemctl daemon-reload; systemctl start hold; systemctl --no-block start shutdown.target");
         host.awaitSuccess(IS_BLOCKED);
 
         await().atMost(Duration.ofMinutes(3))
