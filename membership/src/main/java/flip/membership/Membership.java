@@ -180,10 +180,12 @@ public final class Membership {
 
     /** Takes a message of this server to itself, after its state is durable. */
     public List<Effect> receivedFromSelf(Moment now, Message.Body body) {
-        return step(
-                now,
-                effects -> dispatcher.agreementStep(
-                        now, self.id(), self.stateTracker().current().identity(), body, effects));
+        return step(now, effects -> {
+            if (body instanceof Message.Paxos paxos) {
+                dispatcher.agreementStep(
+                        now, self.id(), self.stateTracker().current().identity(), paxos, effects);
+            }
+        });
     }
 
     /** Does what is due. The moment {@link #wakeAt} has come. */

@@ -78,61 +78,72 @@ final class MessageDispatcher {
         if (isRequest && !receiver.isAnswered(now, heard)) {
             return;
         }
-        if (body instanceof Message.Ping) {
-            LeaseGrant grant = leaseGrantor.grant(
-                    now,
-                    from,
-                    new Incarnation(header.identity(), header.incarnation()),
-                    self.sequenceNumbers().sentAt(header.echo()));
-            receiver.answer(now, heard, outer, grant, effects);
-            prober.alignPeriod(now, from);
-        } else if (body instanceof Message.Ack ack) {
-            acknowledged(now, from, ack);
-        } else if (body instanceof Message.Chosen chosen) {
-            learned(now, chosen.view(), effects);
-        } else if (body instanceof Message.ViewWanted) {
-            if (self.knownView().isFormed()) {
-                effects.send(from, new Message.Chosen(self.knownView()));
+        switch (body) {
+            case Message.Ping _ -> {
+                LeaseGrant grant = leaseGrantor.grant(
+                        now,
+                        from,
+                        new Incarnation(header.identity(), header.incarnation()),
+                        self.sequenceNumbers().sentAt(header.echo()));
+                receiver.answer(now, heard, outer, grant, effects);
+                prober.alignPeriod(now, from);
             }
-        } else if (body instanceof Message.ConfigurationWanted wanted) {
-            self.knownConfigs()
-                    .find(wanted.configVersion())
-                    .ifPresent(found ->
-                            effects.send(from, new Message.ConfigurationOffered(found.configVersion(), found.text())));
-        } else if (body instanceof Message.ConfigurationOffered offered) {
-            self.members()
-                    .find(from)
-                    .flatMap(member -> member.takeAnswer(offered.configVersion()))
-                    .ifPresent(asked -> configExchange.offered(now, header, offered, effects));
-        } else if (body instanceof Message.ExclusionRequest request) {
-            Incarnation incarnation = new Incarnation(header.identity(), request.incarnation());
-            if (ExclusionRequests.isCurrent(self.knownView(), from, incarnation)) {
-                self.exclusionRequests()
-                        .asked(
-                                now,
-                                from,
-                                incarnation,
-                                header.sequenceNumber(),
-                                header.epoch(),
-                                request.exclusions(),
-                                request.conditions());
+            case Message.Ack ack -> acknowledged(now, from, ack);
+            case Message.Chosen chosen -> learned(now, chosen.view(), effects);
+            case Message.ViewWanted _ -> {
+                if (self.knownView().isFormed()) {
+                    effects.send(from, new Message.Chosen(self.knownView()));
+                }
             }
-        } else if (body instanceof Message.SegmentReport report) {
-            effects.add(new Effect.LinkReported(header.sender(), report));
-        } else if (body instanceof Message.WitnessTested tested) {
-            if (self.isFromPeer(header)) {
-                castingVote.peerTested(tested, effects);
+            case Message.ConfigurationWanted wanted ->
+                self.knownConfigs()
+                        .find(wanted.configVersion())
+                        .ifPresent(found -> effects.send(
+                                from, new Message.ConfigurationOffered(found.configVersion(), found.text())));
+            case Message.ConfigurationOffered offered ->
+                self.members()
+                        .find(from)
+                        .flatMap(member -> member.takeAnswer(offered.configVersion()))
+                        .ifPresent(asked -> configExchange.offered(now, header, offered, effects));
+            case Message.ExclusionRequest request -> {
+                Incarnation incarnation = new Incarnation(header.identity(), request.incarnation());
+                if (ExclusionRequests.isCurrent(self.knownView(), from, incarnation)) {
+                    self.exclusionRequests()
+                            .asked(
+                                    now,
+                                    from,
+                                    incarnation,
+                                    header.sequenceNumber(),
+                                    header.epoch(),
+                                    request.exclusions(),
+                                    request.conditions());
+                }
             }
-        } else if (body instanceof Message.Report report) {
-            effects.note(new Notice.ReportHeard(from, report));
-        } else if (body instanceof Message.Contacts contacts) {
-            effects.note(new Notice.ContactsHeard(contacts.text()));
-        } else if (body instanceof Message.RecoveryAsked asked) {
-            recoveryProtocol.asked(now, header, asked, effects);
-        } else if (body instanceof Message.RecoveryAnswered answered) {
-            recoveryProtocol.answered(now, from, answered, effects);
-        } else if (self.isVoter(from, header.identity())) {
-            agreementStep(now, from, header.identity(), body, effects);
+            case Message.SegmentReport report -> effects.add(new Effect.LinkReported(header.sender(), report));
+            case Message.WitnessTested tested -> {
+                if (self.isFromPeer(header)) {
+                    castingVote.peerTested(tested, effects);
+                }
+            }
+            case Message.Report report -> effects.note(new Notice.ReportHeard(from, report));
+            case Message.Contacts contacts -> effects.note(new Notice.ContactsHeard(contacts.text()));
+            case Message.RecoveryAsked asked -> recoveryProtocol.asked(now, header, asked, effects);
+            case Message.RecoveryAnswered answered -> recoveryProtocol.answered(now, from, answered, effects);
+            case Message.Paxos step -> {
+                if (self.isVoter(from, header.identity())) {
+                    agreementStep(now, from, header.identity(), step, effects);
+                }
+            }
+            // These are taken before a message gets here, by the membership or by the agent.
+            case Message.Relay _,
+                    Message.LastWill _,
+                    Message.StateRefused _,
+                    Message.KeysWanted _,
+                    Message.KeysOffered _,
+                    Message.ValidationRequest _,
+                    Message.ValidationResult _ -> {}
+            // A later version has sent it, and only its header counts.
+            case Message.Unknown _ -> {}
         }
     }
 
@@ -193,23 +204,23 @@ final class MessageDispatcher {
     }
 
     /** Passes a Paxos message, from a voter or from this server itself, to the acceptor or the proposer. */
-    void agreementStep(Moment now, ServerId from, long identity, Message.Body body, Effects effects) {
-        if (body instanceof Message.Prepare prepare) {
-            acceptor.prepare(now, from, prepare, effects);
-        } else if (body instanceof Message.Accept accept) {
-            acceptor.accept(now, from, accept, effects);
-        } else if (body instanceof Message.Refused refused) {
-            proposer.refused(now, refused);
-        } else if (body instanceof Message.Promised promised) {
-            learned(now, promised.knownView(), effects);
-            proposer.promised(now, from, identity, promised, effects);
-        } else if (body instanceof Message.Accepted accepted) {
-            proposer.accepted(from, accepted, effects).ifPresent(view -> {
-                for (Member member : self.members().all()) {
-                    effects.send(member.id(), new Message.Chosen(view));
-                }
-                pingIfNews(now, learner.chosen(now, view, effects), effects);
-            });
+    void agreementStep(Moment now, ServerId from, long identity, Message.Paxos body, Effects effects) {
+        switch (body) {
+            case Message.Prepare prepare -> acceptor.prepare(now, from, prepare, effects);
+            case Message.Accept accept -> acceptor.accept(now, from, accept, effects);
+            case Message.Refused refused -> proposer.refused(now, refused);
+            case Message.Promised promised -> {
+                learned(now, promised.knownView(), effects);
+                proposer.promised(now, from, identity, promised, effects);
+            }
+            case Message.Accepted accepted -> {
+                proposer.accepted(from, accepted, effects).ifPresent(view -> {
+                    for (Member member : self.members().all()) {
+                        effects.send(member.id(), new Message.Chosen(view));
+                    }
+                    pingIfNews(now, learner.chosen(now, view, effects), effects);
+                });
+            }
         }
     }
 

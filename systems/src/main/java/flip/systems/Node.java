@@ -191,6 +191,7 @@ public final class Node {
             case Event.Received received -> effects.addAll(membership.received(now, received.message()));
             // A tick that comes earlier than the membership wanted is for the reconciler.
             case Event.Ticked _ when !membership.wakeAt().isAfter(now) -> effects.addAll(membership.tick(now));
+            case Event.Ticked _ -> {}
             case Event.Persisted persisted -> persisted(now, persisted.number());
             case Event.RunEnded end -> reconciler.runEnded(now, end.run(), end.runOutcome());
             case Event.Reported reported -> reported.reports().forEach(each -> handle(now, each, world));
@@ -225,7 +226,7 @@ public final class Node {
                         .ifPresent(next -> effects.addAll(membership.propose(now, next, proposal.base())));
             case Event.Recover recover -> effects.addAll(membership.recover(now, recover.lost(), recover.above()));
             case Event.Leave _, Event.LeaveAtOnce _ -> leave(now, event instanceof Event.Leave);
-            default -> reconciler.reported(now, event);
+            case Event.Finding finding -> reconciler.reported(now, finding);
         }
     }
 
@@ -313,38 +314,34 @@ public final class Node {
     // Effects of the membership.
 
     private void interpret(Moment now, Effect effect, World world) {
-        if (effect instanceof Effect.Send send) {
-            send(now, send, world);
-        } else if (effect instanceof Effect.Persist persist) {
-            persist(persist, world);
-        } else if (effect instanceof Effect.Install install) {
-            install(now, install.view());
-        } else if (effect instanceof Effect.ReleaseAll) {
-            reconciler.releaseAll(membership.incarnation().number());
-            endWaitIfDue(now); // Otherwise the next incarnation would ask to come up.
-        } else if (effect instanceof Effect.Stalled) {
-            // This does not take `mature` from the plan, because until the first view that is the plan of the local
-            // file, which may never have been applied.
-            reconciler.awaitMaturity(now.plus(latestConfiguration().timing().mature()));
-        } else if (effect instanceof Effect.Depart) {
-            end(new NodeExit.Left(), world);
-        } else if (effect instanceof Effect.StartAnew anew) {
-            end(new NodeExit.StartAnew(anew.reason(), anew.with()), world);
-        } else if (effect instanceof Effect.Halt halt) {
-            end(new NodeExit.Halted(halt.reason()), world);
-        } else if (effect instanceof Effect.LinkReported link) {
-            reconciler.links().received(link.from(), link.report());
-        } else if (effect instanceof Effect.AskWitness ask) {
-            world.askWitness(ask.request());
-        } else if (effect instanceof Effect.Note note) {
-            if (note.notice() instanceof Notice.ReportHeard heard
-                    && heard.report() instanceof Message.Lingering report) {
-                reconciler.lingeringReported(now, heard.from(), report);
-            } else if (note.notice() instanceof Notice.ReportHeard heard
-                    && heard.report() instanceof Message.FailedReleases report) {
-                reconciler.failuresReported(now, heard.from(), report);
-            } else {
-                world.publish(note.notice());
+        switch (effect) {
+            case Effect.Send send -> send(now, send, world);
+            case Effect.Persist persist -> persist(persist, world);
+            case Effect.Install install -> install(now, install.view());
+            case Effect.ReleaseAll _ -> {
+                reconciler.releaseAll(membership.incarnation().number());
+                endWaitIfDue(now); // Otherwise the next incarnation would ask to come up.
+            }
+            case Effect.Stalled _ -> {
+                // This does not take `mature` from the plan, because until the first view that is the plan of the local
+                // file, which may never have been applied.
+                reconciler.awaitMaturity(now.plus(latestConfiguration().timing().mature()));
+            }
+            case Effect.Depart _ -> end(new NodeExit.Left(), world);
+            case Effect.StartAnew anew -> end(new NodeExit.StartAnew(anew.reason(), anew.with()), world);
+            case Effect.Halt halt -> end(new NodeExit.Halted(halt.reason()), world);
+            case Effect.LinkReported link -> reconciler.links().received(link.from(), link.report());
+            case Effect.AskWitness ask -> world.askWitness(ask.request());
+            case Effect.Note note -> {
+                if (note.notice() instanceof Notice.ReportHeard heard
+                        && heard.report() instanceof Message.Lingering report) {
+                    reconciler.lingeringReported(now, heard.from(), report);
+                } else if (note.notice() instanceof Notice.ReportHeard heard
+                        && heard.report() instanceof Message.FailedReleases report) {
+                    reconciler.failuresReported(now, heard.from(), report);
+                } else {
+                    world.publish(note.notice());
+                }
             }
         }
     }
@@ -411,46 +408,46 @@ public final class Node {
         List<Action> actions = reconciler.reconcile(now, snapshot);
         membership.setUnreleased(reconciler.unreleased());
         for (Action action : actions) {
-            if (action instanceof Action.Start start) {
-                start(now, start.run(), snapshot, world);
-            } else if (action instanceof Action.Cancel cancel) {
-                world.cancel(cancel.run(), cancel.grace());
-            } else if (action instanceof Action.Hurry hurry) {
-                world.hurry(hurry.run(), hurry.limit());
-            } else if (action instanceof Action.Settle settle) {
-                effects.addAll(membership.settled(now, settle.epoch(), settle.isNews()));
-                // A server that is shutting down is about to write its state anyway, and another write would delay
-                // that.
-                if (!leaving && holdingsRecorder.isOutdated(membership.incarnation())) {
-                    effects.addAll(membership.rewriteState(now));
+            switch (action) {
+                case Action.Start start -> start(now, start.run(), snapshot, world);
+                case Action.Cancel cancel -> world.cancel(cancel.run(), cancel.grace());
+                case Action.Hurry hurry -> world.hurry(hurry.run(), hurry.limit());
+                case Action.Settle settle -> {
+                    effects.addAll(membership.settled(now, settle.epoch(), settle.isNews()));
+                    // A server that is shutting down is about to write its state anyway, and another write would delay
+                    // that.
+                    if (!leaving && holdingsRecorder.isOutdated(membership.incarnation())) {
+                        effects.addAll(membership.rewriteState(now));
+                    }
                 }
-            } else if (action instanceof Action.ReportProgress partial) {
-                effects.addAll(membership.releaseProgressed(now, partial.progress()));
-            } else if (action instanceof Action.ReportReleased && nodeExit.isEmpty()) {
-                effects.addAll(membership.released(now));
-            } else if (action instanceof Action.Exclude exclude) {
-                effects.addAll(membership.requestExclusions(now, exclude.exclusions(), exclude.conditions()));
-            } else if (action instanceof Action.Await await) {
-                effects.addAll(membership.awaits(now, await.servers()));
-            } else if (action instanceof Action.Report told) {
-                // These are sent before the queued effects. A report may take several messages, and if the header of
-                // the first already announced the release, the successor could acquire an address before it knows where
-                // to pass its old connections.
-                membership.report(now, told.to(), told.report()).forEach(it -> interpret(now, it, world));
-            } else if (action instanceof Action.ForgetStarted forget) {
-                world.forgetStarted(forget.name());
-            } else if (action instanceof Action.Pass pass) {
-                world.pass(pass.passing());
-            } else if (action instanceof Action.Defend defend) {
-                world.defend(defend.name().system(), defend.name().datum());
-            } else if (action instanceof Action.LookForAddress look) {
-                world.lookForAddress(look.name().system(), look.name().datum());
-            } else if (action instanceof Action.ProbeAddress probe) {
-                world.probeAddress(probe.name().system(), probe.name().datum(), probe.configJson());
-            } else if (action instanceof Action.Notify notify) {
-                world.stateChanged(notify.change());
-            } else if (action instanceof Action.Publish publish) {
-                world.publish(publish.notice());
+                case Action.ReportProgress partial ->
+                    effects.addAll(membership.releaseProgressed(now, partial.progress()));
+                case Action.ReportReleased _ -> {
+                    if (nodeExit.isEmpty()) {
+                        effects.addAll(membership.released(now));
+                    }
+                }
+                case Action.Exclude exclude ->
+                    effects.addAll(membership.requestExclusions(now, exclude.exclusions(), exclude.conditions()));
+                case Action.Await await -> effects.addAll(membership.awaits(now, await.servers()));
+                case Action.Report told -> {
+                    // These are sent before the queued effects. A report may take several messages, and if the header
+                    // of
+                    // the first already announced the release, the successor could acquire an address before it knows
+                    // where
+                    // to pass its old connections.
+                    membership.report(now, told.to(), told.report()).forEach(it -> interpret(now, it, world));
+                }
+                case Action.ForgetStarted forget -> world.forgetStarted(forget.name());
+                case Action.Pass pass -> world.pass(pass.passing());
+                case Action.Defend defend ->
+                    world.defend(defend.name().system(), defend.name().datum());
+                case Action.LookForAddress look ->
+                    world.lookForAddress(look.name().system(), look.name().datum());
+                case Action.ProbeAddress probe ->
+                    world.probeAddress(probe.name().system(), probe.name().datum(), probe.configJson());
+                case Action.Notify notify -> world.stateChanged(notify.change());
+                case Action.Publish publish -> world.publish(publish.notice());
             }
         }
 

@@ -277,14 +277,14 @@ class MutantControlsTest {
                         22),
                 of(
                         "a persistent state that is written only once",
-                        Mutant.of("flip.systems.Node", "            persist(persist, world);", """
-                                if (persist.number() == 1) {
+                        Mutant.of("flip.systems.Node", "-> persist(persist, world);", """
+                                -> { if (persist.number() == 1) {
                                     persist(persist, world);
                                 } else {
                                     outbox.promised(persist.number());
                                     holdingsRecorder.written(persist, membership.incarnation());
                                     persisted(now, persist.number());
-                                }
+                                }}
                                 """),
                         () -> SMALL,
                         1),

@@ -56,8 +56,11 @@ public record Message(Header header, Body body) {
 
     // Agreement (CASPaxos; docs/internals/agreement.md).
 
+    /** A step of a Paxos round, which counts only if it comes from a voter. */
+    public sealed interface Paxos extends Body {}
+
     /** The first phase of a Paxos round: asks a voter to promise the ballot, and to vote on the changes. */
-    public record Prepare(Round round, ImmutableList<Change> changes) implements Body {
+    public record Prepare(Round round, ImmutableList<Change> changes) implements Paxos {
         /** Most changes in one round. */
         public static final int MAX_CHANGES = 64;
 
@@ -79,16 +82,16 @@ public record Message(Header header, Body body) {
      * @param votes one vote for each change, in the same order
      */
     public record Promised(Round round, Ballot acceptedBallot, View accepted, View knownView, ImmutableList<Vote> votes)
-            implements Body {}
+            implements Paxos {}
 
     /** The second phase of a Paxos round: asks a voter to accept the view. */
-    public record Accept(Round round, View view) implements Body {}
+    public record Accept(Round round, View view) implements Paxos {}
 
     /** Answers an {@link Accept}. A voter that objects to the view does not answer. */
-    public record Accepted(Round round) implements Body {}
+    public record Accepted(Round round) implements Paxos {}
 
     /** Answers a {@link Prepare} or an {@link Accept} when the voter has promised a higher ballot. */
-    public record Refused(Round round, Ballot promised) implements Body {}
+    public record Refused(Round round, Ballot promised) implements Paxos {}
 
     /** Tells that a quorum has accepted the view. */
     public record Chosen(View view) implements Body {}

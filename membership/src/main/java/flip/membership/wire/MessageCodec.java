@@ -183,103 +183,112 @@ final class MessageCodec {
     }
 
     private static void writeBody(WireWriter out, Message.Body body) {
-        if (body instanceof Message.Ack ack) {
-            out.fixed(ack.pingNumber());
-            writeGrant(out, ack.grant());
-        } else if (body instanceof Message.Relay relay) {
-            out.id(relay.target());
-            WireWriter inner = new WireWriter();
-            writeMessage(inner, relay.inner());
-            out.part(inner);
-        } else if (body instanceof Message.Prepare prepare) {
-            writeRound(out, prepare.round());
-            ChangeCodec.CHANGES.write(out, prepare.changes());
-        } else if (body instanceof Message.Promised promised) {
-            writeRound(out, promised.round());
-            writeBallot(out, promised.acceptedBallot());
-            ViewCodec.write(out, promised.accepted());
-            ViewCodec.writeSecond(out, promised.accepted(), promised.knownView());
-            ChangeCodec.VOTES.write(out, promised.votes());
-        } else if (body instanceof Message.Accept accept) {
-            writeRound(out, accept.round());
-            ViewCodec.write(out, accept.view());
-        } else if (body instanceof Message.Accepted accepted) {
-            writeRound(out, accepted.round());
-        } else if (body instanceof Message.Refused refused) {
-            writeRound(out, refused.round());
-            writeBallot(out, refused.promised());
-        } else if (body instanceof Message.Chosen chosen) {
-            ViewCodec.write(out, chosen.view());
-        } else if (body instanceof Message.ConfigurationWanted wanted) {
-            ViewCodec.writeConfigVersion(out, wanted.configVersion());
-        } else if (body instanceof Message.ConfigurationOffered offered) {
-            ViewCodec.writeConfigVersion(out, offered.configVersion());
-            out.text(offered.text(), MAX_CONFIGURATION);
-        } else if (body instanceof Message.ExclusionRequest request) {
-            out.number(request.incarnation());
-            ViewCodec.EXCLUSIONS.write(out, request.exclusions());
-            ConditionCodec.write(out, request.conditions());
-        } else if (body instanceof Message.Contacts contacts) {
-            out.text(contacts.text(), Message.Contacts.MAX_BYTES);
-        } else if (body instanceof Message.LinkReport report) {
-            out.fixed(report.segment());
-            out.flag(report.hearsYou());
-            out.flag(report.hearsOthers());
-            out.flag(report.everHeard());
-        } else if (body instanceof Message.RouterReport report) {
-            out.fixed(report.segment());
-            out.flag(report.isAnswered());
-        } else if (body instanceof Message.KeysWanted wanted) {
-            out.fixed(wanted.nonce());
-        } else if (body instanceof Message.KeysOffered offered) {
-            out.fixed(offered.nonce());
-            KEYS.write(out, offered.secrets());
-        } else if (body instanceof Message.ValidationRequest request) {
-            out.fixed(request.nonce());
-            out.text(request.text(), MAX_CONFIGURATION);
-        } else if (body instanceof Message.ValidationResult result) {
-            out.fixed(result.nonce());
-            out.text(result.refusal(), Message.ValidationResult.MAX_REFUSAL_BYTES);
-            FAILED_CHECKS.write(out, result.failedChecks());
-        } else if (body instanceof Message.StateRefused refused) {
-            out.fixed(refused.sequenceNumber());
-            out.flag(refused.hasQuorum());
-        } else if (body instanceof Message.WitnessTested tested) {
-            out.number(tested.generation());
-            out.id(tested.winner());
-        } else if (body instanceof Message.Report report) {
-            writeReport(out, report);
-        } else if (body instanceof Message.RecoveryAsked asked) {
-            RecoveryCodec.write(out, asked.recovery());
-            ViewCodec.writeConfigVersion(out, asked.configVersion());
-            out.flag(asked.ordered());
-        } else if (body instanceof Message.RecoveryAnswered answered) {
-            out.fixed(answered.orderDigest());
-            out.flag(answered.ordered());
-            out.text(answered.refusal(), Message.RecoveryAnswered.MAX_REFUSAL_LENGTH);
-        }
-    }
-
-    private static void writeReport(WireWriter out, Message.Report report) {
-        if (report instanceof Message.PingReport pings) {
-            PING_RESULTS.write(out, pings.results());
-        } else if (report instanceof Message.PathTest test) {
-            out.text(test.isLong() ? PADDING : "", Message.PathTest.PADDING_BYTES);
-            UNREACHED.write(out, test.unreached());
-        } else if (report instanceof Message.PathTestAnswer answer) {
-            out.flag(answer.wasLong());
-        } else if (report instanceof Message.LastServed served) {
-            out.text(served.system(), ViewCodec.MAX_NAME_LENGTH);
-            out.duration(served.ago());
-        } else if (report instanceof Message.Acquired acquired) {
-            out.text(acquired.system(), ViewCodec.MAX_NAME_LENGTH);
-            out.text(acquired.group(), ViewCodec.MAX_NAME_LENGTH);
-            out.duration(acquired.gap());
-        } else if (report instanceof Message.Lingering lingering) {
-            out.text(lingering.system(), ViewCodec.MAX_NAME_LENGTH);
-            LINGERING_ADDRESSES.write(out, lingering.addresses());
-        } else if (report instanceof Message.FailedReleases failed) {
-            FAILED_DOWNS.write(out, failed.entries());
+        switch (body) {
+            case Message.Ack ack -> {
+                out.fixed(ack.pingNumber());
+                writeGrant(out, ack.grant());
+            }
+            case Message.Relay relay -> {
+                out.id(relay.target());
+                WireWriter inner = new WireWriter();
+                writeMessage(inner, relay.inner());
+                out.part(inner);
+            }
+            case Message.Prepare prepare -> {
+                writeRound(out, prepare.round());
+                ChangeCodec.CHANGES.write(out, prepare.changes());
+            }
+            case Message.Promised promised -> {
+                writeRound(out, promised.round());
+                writeBallot(out, promised.acceptedBallot());
+                ViewCodec.write(out, promised.accepted());
+                ViewCodec.writeSecond(out, promised.accepted(), promised.knownView());
+                ChangeCodec.VOTES.write(out, promised.votes());
+            }
+            case Message.Accept accept -> {
+                writeRound(out, accept.round());
+                ViewCodec.write(out, accept.view());
+            }
+            case Message.Accepted accepted -> writeRound(out, accepted.round());
+            case Message.Refused refused -> {
+                writeRound(out, refused.round());
+                writeBallot(out, refused.promised());
+            }
+            case Message.Chosen chosen -> ViewCodec.write(out, chosen.view());
+            case Message.ConfigurationWanted wanted -> ViewCodec.writeConfigVersion(out, wanted.configVersion());
+            case Message.ConfigurationOffered offered -> {
+                ViewCodec.writeConfigVersion(out, offered.configVersion());
+                out.text(offered.text(), MAX_CONFIGURATION);
+            }
+            case Message.ExclusionRequest request -> {
+                out.number(request.incarnation());
+                ViewCodec.EXCLUSIONS.write(out, request.exclusions());
+                ConditionCodec.write(out, request.conditions());
+            }
+            case Message.Contacts contacts -> out.text(contacts.text(), Message.Contacts.MAX_BYTES);
+            case Message.LinkReport report -> {
+                out.fixed(report.segment());
+                out.flag(report.hearsYou());
+                out.flag(report.hearsOthers());
+                out.flag(report.everHeard());
+            }
+            case Message.RouterReport report -> {
+                out.fixed(report.segment());
+                out.flag(report.isAnswered());
+            }
+            case Message.KeysWanted wanted -> out.fixed(wanted.nonce());
+            case Message.KeysOffered offered -> {
+                out.fixed(offered.nonce());
+                KEYS.write(out, offered.secrets());
+            }
+            case Message.ValidationRequest request -> {
+                out.fixed(request.nonce());
+                out.text(request.text(), MAX_CONFIGURATION);
+            }
+            case Message.ValidationResult result -> {
+                out.fixed(result.nonce());
+                out.text(result.refusal(), Message.ValidationResult.MAX_REFUSAL_BYTES);
+                FAILED_CHECKS.write(out, result.failedChecks());
+            }
+            case Message.StateRefused refused -> {
+                out.fixed(refused.sequenceNumber());
+                out.flag(refused.hasQuorum());
+            }
+            case Message.WitnessTested tested -> {
+                out.number(tested.generation());
+                out.id(tested.winner());
+            }
+            case Message.RecoveryAsked asked -> {
+                RecoveryCodec.write(out, asked.recovery());
+                ViewCodec.writeConfigVersion(out, asked.configVersion());
+                out.flag(asked.ordered());
+            }
+            case Message.RecoveryAnswered answered -> {
+                out.fixed(answered.orderDigest());
+                out.flag(answered.ordered());
+                out.text(answered.refusal(), Message.RecoveryAnswered.MAX_REFUSAL_LENGTH);
+            }
+            case Message.PingReport pings -> PING_RESULTS.write(out, pings.results());
+            case Message.PathTest test -> {
+                out.text(test.isLong() ? PADDING : "", Message.PathTest.PADDING_BYTES);
+                UNREACHED.write(out, test.unreached());
+            }
+            case Message.PathTestAnswer answer -> out.flag(answer.wasLong());
+            case Message.LastServed served -> {
+                out.text(served.system(), ViewCodec.MAX_NAME_LENGTH);
+                out.duration(served.ago());
+            }
+            case Message.Acquired acquired -> {
+                out.text(acquired.system(), ViewCodec.MAX_NAME_LENGTH);
+                out.text(acquired.group(), ViewCodec.MAX_NAME_LENGTH);
+                out.duration(acquired.gap());
+            }
+            case Message.Lingering lingering -> {
+                out.text(lingering.system(), ViewCodec.MAX_NAME_LENGTH);
+                LINGERING_ADDRESSES.write(out, lingering.addresses());
+            }
+            case Message.FailedReleases failed -> FAILED_DOWNS.write(out, failed.entries());
+            case Message.Ping _, Message.ViewWanted _, Message.LastWill _, Message.Unknown _ -> {}
         }
     }
 

@@ -169,16 +169,20 @@ final class Coordinator {
     }
 
     void receive(Moment now, ServerId from, Update update) {
-        if (update instanceof Update.Reported report) {
-            reported(now, from, report);
-        } else if (update instanceof Update.Store store && unreported.contains(from)) {
-            store.lock().ifPresent(lock -> reserve(store.path(), new Reservation(lock, now.plus(lock.reservedFor()))));
-        } else if (update instanceof Update.Claim claim) {
-            claim(now, from, claim);
-        } else if (update instanceof Update.Withdraw withdraw) {
-            withdraw(from, withdraw.path());
-        } else if (update instanceof Update.Announce announce) {
-            setLeader(from, announce.path(), announce.leader());
+        switch (update) {
+            case Update.Reported report -> reported(now, from, report);
+            case Update.Store store -> {
+                if (unreported.contains(from)) {
+                    store.lock()
+                            .ifPresent(
+                                    lock -> reserve(store.path(), new Reservation(lock, now.plus(lock.reservedFor()))));
+                }
+            }
+            case Update.Claim claim -> claim(now, from, claim);
+            case Update.Withdraw withdraw -> withdraw(from, withdraw.path());
+            case Update.Announce announce -> setLeader(from, announce.path(), announce.leader());
+            // Only a coordinator sends these.
+            case Update.Synced _, Update.Grant _, Update.Deny _, Update.Resign _ -> {}
         }
     }
 

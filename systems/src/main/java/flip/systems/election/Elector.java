@@ -116,7 +116,7 @@ public final class Elector {
             case ElectionEvent.Connected connected -> sessions.connected(connected.connection(), connected.peer());
             case ElectionEvent.Disconnected gone -> sessions.disconnected(now, gone.connection());
             case ElectionEvent.Exited exit -> locks.exited(now, exit.connection());
-            default -> tick(now);
+            case ElectionEvent.Ticked _ -> tick(now);
         }
     }
 

@@ -309,27 +309,34 @@ final class LocalLocks {
 
     /** Takes an update of the coordinator. */
     void receive(Moment now, Update update) {
-        if (update instanceof Update.Announce announce) {
-            PathState path = paths.get(announce.path());
-            if (path != null && path.lock.isEmpty()) {
-                setLeader(path, announce.leader());
+        switch (update) {
+            case Update.Announce announce -> {
+                PathState path = paths.get(announce.path());
+                if (path != null && path.lock.isEmpty()) {
+                    setLeader(path, announce.leader());
+                }
             }
-        } else if (update instanceof Update.Grant grant) {
-            PathState path = waitingTickets.remove(grant.ticket());
-            if (path != null) {
-                select(now, path, grant.token());
-                send(path, new Update.Announce(path.name, path.lock));
+            case Update.Grant grant -> {
+                PathState path = waitingTickets.remove(grant.ticket());
+                if (path != null) {
+                    select(now, path, grant.token());
+                    send(path, new Update.Announce(path.name, path.lock));
+                }
             }
-        } else if (update instanceof Update.Deny deny) {
-            PathState path = waitingTickets.remove(deny.ticket());
-            if (path != null) {
-                denied.add(Objects.requireNonNull(path.entered));
+            case Update.Deny deny -> {
+                PathState path = waitingTickets.remove(deny.ticket());
+                if (path != null) {
+                    denied.add(Objects.requireNonNull(path.entered));
+                }
             }
-        } else if (update instanceof Update.Resign resign) {
-            PathState path = paths.get(resign.path());
-            if (path != null && Leader.tokenOf(path.lock) == resign.token() && hasLeader(path.name)) {
-                askToResign(now, path, ResignReason.UNFIT);
+            case Update.Resign resign -> {
+                PathState path = paths.get(resign.path());
+                if (path != null && Leader.tokenOf(path.lock) == resign.token() && hasLeader(path.name)) {
+                    askToResign(now, path, ResignReason.UNFIT);
+                }
             }
+            // These are for the table, or for a coordinator.
+            case Update.Store _, Update.Synced _, Update.Claim _, Update.Withdraw _, Update.Reported _ -> {}
         }
     }
 

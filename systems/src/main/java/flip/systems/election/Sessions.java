@@ -84,22 +84,23 @@ final class Sessions {
             return;
         }
 
-        if (request instanceof ClientRequest.Ping ping) {
-            session.hasPinged = true;
-            newPings.put(connection, ping.n());
-            askNode();
-        } else if (request instanceof ClientRequest.Join join) {
-            add(
-                    session,
-                    new Participant(connection, join.ref(), join.path(), Optional.of(join), session.peer, now),
-                    maxRefs);
-        } else if (request instanceof ClientRequest.Watch watch) {
-            add(
-                    session,
-                    new Participant(connection, watch.ref(), watch.path(), Optional.empty(), session.peer, now),
-                    maxRefs);
-        } else if (request instanceof ClientRequest.Leave leave) {
-            leave(now, session, leave.ref());
+        switch (request) {
+            case ClientRequest.Ping ping -> {
+                session.hasPinged = true;
+                newPings.put(connection, ping.n());
+                askNode();
+            }
+            case ClientRequest.Join join ->
+                add(
+                        session,
+                        new Participant(connection, join.ref(), join.path(), Optional.of(join), session.peer, now),
+                        maxRefs);
+            case ClientRequest.Watch watch ->
+                add(
+                        session,
+                        new Participant(connection, watch.ref(), watch.path(), Optional.empty(), session.peer, now),
+                        maxRefs);
+            case ClientRequest.Leave leave -> leave(now, session, leave.ref());
         }
         session.heardAt = now;
         session.updateExpiry();

@@ -38,37 +38,40 @@ public sealed interface Event {
     /** Report of this host about its data or systems. Thousands may come at once. */
     sealed interface Report extends Event {}
 
+    /** What this host, or its operator, has found out, and only the reconciler needs to know. */
+    sealed interface Finding extends Event {}
+
     /** Several reports have come, in this order. The node reconciles only once for all of them. */
     record Reported(ImmutableList<Report> reports) implements Event {}
 
     /** A datum may be gone from this server: its driver ended, or released it. */
-    record Lost(String system, String datum, Step step, String reason) implements Report {}
+    record Lost(String system, String datum, Step step, String reason) implements Report, Finding {}
 
     /** Somebody else removed a held datum from this host. */
-    record Removed(String system, String datum) implements Report {}
+    record Removed(String system, String datum) implements Report, Finding {}
 
     /**
      * A driver has begun to linger on an address. This comes just before the success of that run.
      *
      * @param nextHop this server's own IP on the link of the address
      */
-    record LingerBegan(String system, String datum, String nextHop) implements Report {}
+    record LingerBegan(String system, String datum, String nextHop) implements Report, Finding {}
 
     /** A driver has counted the open connections of an address on which it lingers. */
-    record ConnectionsLeft(String system, String datum, long connections) implements Report {}
+    record ConnectionsLeft(String system, String datum, long connections) implements Report, Finding {}
 
     /** A datum is on this host, and may belong to another server. Somebody else put it here. */
-    record Found(String system, String datum) implements Report {}
+    record Found(String system, String datum) implements Report, Finding {}
 
     /** A search of {@code World.lookForAddress} has ended. */
-    record AddressSought(String system, String datum, boolean isHere) implements Report {}
+    record AddressSought(String system, String datum, boolean isHere) implements Report, Finding {}
 
     /**
      * A question of {@code World.probeAddress} has ended.
      *
      * @param answeredBy hardware address of another machine that has the address, if one has answered
      */
-    record AddressProbed(String system, String datum, Optional<String> answeredBy) implements Report {}
+    record AddressProbed(String system, String datum, Optional<String> answeredBy) implements Report, Finding {}
 
     /**
      * One try of a health check of {@code Node.plan} has ended.
@@ -78,7 +81,7 @@ public sealed interface Event {
      * @param isSlow whether the try suggests an overload: it took half of its timeout or more, or got the HTTP status
      *     429 or 503. The try of a role check is slow only if it timed out
      */
-    record Probed(String system, long check, Optional<String> failure, boolean isSlow) implements Report {
+    record Probed(String system, long check, Optional<String> failure, boolean isSlow) implements Report, Finding {
         /** A try that ended quickly. */
         public Probed(String system, long check, Optional<String> failure) {
             this(system, check, failure, false);
@@ -86,7 +89,7 @@ public sealed interface Event {
     }
 
     /** {@link flip.systems.health.HostFitness} has another verdict for a system. */
-    record Checked(String system, Fitness fitness, String reason, Routing routing) implements Report {
+    record Checked(String system, Fitness fitness, String reason, Routing routing) implements Report, Finding {
         public Checked(String system, Fitness fitness, String reason) {
             this(system, fitness, reason, Routing.COMPLETE);
         }
@@ -101,22 +104,22 @@ public sealed interface Event {
      *
      * @param unusable systems whose interface is missing here, or has no carrier
      */
-    record Validated(long revision, ImmutableSortedSet<String> unusable) implements Report {}
+    record Validated(long revision, ImmutableSortedSet<String> unusable) implements Report, Finding {}
 
     /**
      * A held datum does not work: its job has ended, or its check has failed. A failed check names the step of the
      * scripts, which means the first step if the system has no scripts.
      */
-    record Failed(String system, String datum, Step step, String reason) implements Report {}
+    record Failed(String system, String datum, Step step, String reason) implements Report, Finding {}
 
     /** The set of election paths that a system follows, and whose leader is on this server, has changed. */
-    record LocksChanged(ImmutableSortedSet<String> paths) implements Event {}
+    record LocksChanged(ImmutableSortedSet<String> paths) implements Finding {}
 
     /** A leader on this server wants to resume its lock. It cannot wait until the server is mature. */
     record LeaderReturned() implements Event {}
 
     /** A try of one of {@code Node.dueFences} has ended. */
-    record FenceEnded(Fence fence, boolean succeeded) implements Event {}
+    record FenceEnded(Fence fence, boolean succeeded) implements Finding {}
 
     /** A request of {@code World.askWitness} has ended. */
     record WitnessAnswered(WitnessAnswer answer) implements Event {}
@@ -129,7 +132,7 @@ public sealed interface Event {
     record CarrierChanged(boolean isMissing, boolean isCutOff) implements Event {}
 
     /** Names the systems whose addresses now wait until their interface has its own address again. */
-    record InterfacesAwaited(ImmutableSortedSet<String> systems) implements Event {}
+    record InterfacesAwaited(ImmutableSortedSet<String> systems) implements Finding {}
 
     /** A round of link probes is over. An interface that is not listed is not probed any more. */
     record LinksProbed(ImmutableList<LinkProbe> results) implements Event {}
@@ -185,10 +188,10 @@ public sealed interface Event {
      * An earlier agent has run the {@code alive} script of these data since the host booted, and no {@code down} has
      * succeeded since. If there are any, this is the first event of a node.
      */
-    record LeftRunning(ImmutableSortedSet<DatumName> names) implements Event {}
+    record LeftRunning(ImmutableSortedSet<DatumName> names) implements Finding {}
 
     /** An operator has made sure that these data have stopped on this server, although their {@code down} fails. */
-    record StopConfirmed(ImmutableSortedSet<DatumName> names) implements Event {}
+    record StopConfirmed(ImmutableSortedSet<DatumName> names) implements Finding {}
 
     /** An operator wants this server to hand everything over, and to leave. */
     record Leave() implements Event {}

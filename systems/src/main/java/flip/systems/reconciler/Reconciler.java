@@ -309,51 +309,63 @@ public final class Reconciler {
         results.runEnded(now, run, ended.position(), runOutcome);
     }
 
-    /** Takes what this host, or its operator, reports. Other events change nothing. */
-    public void reported(Moment now, Event event) {
-        if (event instanceof Event.Lost lost) {
-            results.lost(now, new DatumName(lost.system(), lost.datum()), lost.step(), lost.reason());
-        } else if (event instanceof Event.Removed removed) {
-            results.removed(now, new DatumName(removed.system(), removed.datum()));
-        } else if (event instanceof Event.AddressSought sought) {
-            results.sought(now, new DatumName(sought.system(), sought.datum()), sought.isHere());
-        } else if (event instanceof Event.AddressProbed probed) {
-            DatumName name = new DatumName(probed.system(), probed.datum());
-            pausedHoldings.probed(name, probed.answeredBy());
-            trigger.ended(name);
-        } else if (event instanceof Event.LingerBegan began) {
-            lingering.began(new DatumName(began.system(), began.datum()), began.nextHop());
-        } else if (event instanceof Event.ConnectionsLeft left) {
-            DatumName name = new DatumName(left.system(), left.datum());
-            lingering.counted(now, name, left.connections());
-            trigger.ended(name);
-        } else if (event instanceof Event.Failed failed) {
-            results.failed(now, new DatumName(failed.system(), failed.datum()), failed.step(), failed.reason());
-        } else if (event instanceof Event.Validated validated && rollbacks.validated(validated)) {
-            trigger.change();
-        } else if (event instanceof Event.Found found) {
-            found(new DatumName(found.system(), found.datum()));
-        } else if (event instanceof Event.Checked checked) {
-            health(checked.system()).hostChecked(now, checked.fitness(), checked.reason(), checked.routing());
-            trigger.change();
-        } else if (event instanceof Event.Probed probed
-                && health(probed.system()).probed(now, probed.check(), probed.failure(), probed.isSlow())) {
-            trigger.change();
-        } else if (event instanceof Event.InterfacesAwaited awaited) {
-            acquirer.awaitInterfaces(awaited.systems());
-            trigger.change();
-        } else if (event instanceof Event.LocksChanged locks) {
-            healthReporter.locksChanged(locks.paths());
-            trigger.change();
-        } else if (event instanceof Event.FenceEnded end) {
-            fences.tryEnded(now, end);
-            trigger.change();
-        } else if (event instanceof Event.LeftRunning left) {
-            unreleased.leftRunning(left.names());
-            trigger.change();
-        } else if (event instanceof Event.StopConfirmed confirmed) {
-            unreleased.confirm(confirmed.names());
-            trigger.change();
+    /** Takes what this host, or its operator, reports. */
+    public void reported(Moment now, Event.Finding event) {
+        switch (event) {
+            case Event.Lost lost ->
+                results.lost(now, new DatumName(lost.system(), lost.datum()), lost.step(), lost.reason());
+            case Event.Removed removed -> results.removed(now, new DatumName(removed.system(), removed.datum()));
+            case Event.AddressSought sought ->
+                results.sought(now, new DatumName(sought.system(), sought.datum()), sought.isHere());
+            case Event.AddressProbed probed -> {
+                DatumName name = new DatumName(probed.system(), probed.datum());
+                pausedHoldings.probed(name, probed.answeredBy());
+                trigger.ended(name);
+            }
+            case Event.LingerBegan began ->
+                lingering.began(new DatumName(began.system(), began.datum()), began.nextHop());
+            case Event.ConnectionsLeft left -> {
+                DatumName name = new DatumName(left.system(), left.datum());
+                lingering.counted(now, name, left.connections());
+                trigger.ended(name);
+            }
+            case Event.Failed failed ->
+                results.failed(now, new DatumName(failed.system(), failed.datum()), failed.step(), failed.reason());
+            case Event.Validated validated -> {
+                if (rollbacks.validated(validated)) {
+                    trigger.change();
+                }
+            }
+            case Event.Found found -> found(new DatumName(found.system(), found.datum()));
+            case Event.Checked checked -> {
+                health(checked.system()).hostChecked(now, checked.fitness(), checked.reason(), checked.routing());
+                trigger.change();
+            }
+            case Event.Probed probed -> {
+                if (health(probed.system()).probed(now, probed.check(), probed.failure(), probed.isSlow())) {
+                    trigger.change();
+                }
+            }
+            case Event.InterfacesAwaited awaited -> {
+                acquirer.awaitInterfaces(awaited.systems());
+                trigger.change();
+            }
+            case Event.LocksChanged locks -> {
+                healthReporter.locksChanged(locks.paths());
+                trigger.change();
+            }
+            case Event.FenceEnded end -> {
+                fences.tryEnded(now, end);
+                trigger.change();
+            }
+            case Event.LeftRunning left -> {
+                unreleased.leftRunning(left.names());
+                trigger.change();
+            }
+            case Event.StopConfirmed confirmed -> {
+                unreleased.confirm(confirmed.names());
+                trigger.change();
+            }
         }
     }
 

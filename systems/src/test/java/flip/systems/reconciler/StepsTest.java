@@ -314,7 +314,7 @@ class StepsTest {
     @Test
     void theJobEndsFirstWhenTheCheckOfAnotherDatumFailsForGood() {
         acquireAll();
-        Event failed = new Event.Failed("ip", "2", Step.SCRIPTS, "why");
+        Event.Failed failed = new Event.Failed("ip", "2", Step.SCRIPTS, "why");
         stage.reconciler.reported(stage.now(), failed);
         stage.reconcile();
         stage.acquires("2 SCRIPTS");

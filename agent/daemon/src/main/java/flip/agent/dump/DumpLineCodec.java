@@ -138,7 +138,9 @@ final class DumpLineCodec {
     /** Returns all records that a value of this type can be. */
     static Stream<Class<?>> records(Class<?> kind) {
         return kind.isSealed()
-                ? Stream.of(kind.getPermittedSubclasses()).flatMap(DumpLineCodec::records)
+                ? Stream.of(kind.getPermittedSubclasses())
+                        .flatMap(DumpLineCodec::records)
+                        .distinct()
                 : Stream.of(kind);
     }
 

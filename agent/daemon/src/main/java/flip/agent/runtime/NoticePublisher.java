@@ -24,6 +24,13 @@ import org.slf4j.LoggerFactory;
 final class NoticePublisher {
     private static final Logger log = LoggerFactory.getLogger(NoticePublisher.class);
 
+    static {
+        // Java links a pattern switch at its first use, which takes milliseconds. On a server that has joined a running
+        // cluster, the first vote that is worth a line may be the one of a failover.
+        word(new Vote.Agreed());
+        words(new Change.Form(View.NONE.configVersion()));
+    }
+
     private String lastVote = "";
     private View lastView = View.NONE;
 
@@ -53,55 +60,53 @@ final class NoticePublisher {
     }
 
     private static Events.Builder event(Notice notice) {
-        if (notice instanceof Notice.Generic told) {
-            Events.Builder event = Events.of(EventCode.valueOf(told.code().name()));
-            told.fields().forEach(event::with);
-            return event;
-        }
-        if (notice instanceof Notice.Assigned assigned) {
-            return Events.of(assigned.to().isEmpty() ? EventCode.UNASSIGNED : EventCode.ASSIGNED)
-                    .with("system", assigned.system())
-                    .with("group", assigned.groups().get(0))
-                    .with("count", assigned.groups().size())
-                    .with("from", Joiner.on(' ').join(assigned.from()))
-                    .with("to", Joiner.on(' ').join(assigned.to()));
-        }
-        if (notice instanceof Notice.Suspected suspected) {
-            return Events.of(EventCode.SERVER_SUSPECTED)
-                    .with("server", suspected.server())
-                    .with("silent_ms", suspected.silent().toMillis());
-        }
-        if (notice instanceof Notice.Stalled stalled) {
-            return Events.of(EventCode.PROCESS_PAUSED)
-                    .with("paused_ms", stalled.length().toMillis());
-        }
-        if (notice instanceof Notice.Voted voted) {
-            return Events.of(EventCode.VOTED)
-                    .with("vote", voted.vote() instanceof Vote.Agreed ? "yes" : "no")
-                    .with("round", voted.round().ballot());
-        }
-        if (notice instanceof Notice.Chosen chosen) {
-            return Events.of(EventCode.VIEW_CHOSEN)
-                    .with("epoch", chosen.view().epoch())
-                    .with("round", chosen.round().ballot());
-        }
-        if (notice instanceof Notice.Installed installed) {
-            return Events.of(EventCode.VIEW_INSTALLED)
-                    .with("epoch", installed.view().epoch());
-        }
-        if (notice instanceof Notice.IncarnationStarted started) {
-            return Events.of(EventCode.INCARNATION_STARTED).with("incarnation", started.incarnation());
-        }
-        if (notice instanceof Notice.ConfigDiffers differs) {
-            return Events.of(EventCode.CONFIG_DIFFERS)
-                    .with("server", differs.other())
-                    .with("version", differs.version());
-        }
-        if (notice instanceof Notice.Revised revised) {
-            return Events.of(revised.isPaused() ? EventCode.CLUSTER_PAUSED : EventCode.CONFIG_CHANGED)
-                    .with("revision", revised.revision());
-        }
-        throw new AssertionError("no event for " + notice);
+        return switch (notice) {
+            case Notice.Generic told -> {
+                Events.Builder event = Events.of(EventCode.valueOf(told.code().name()));
+                told.fields().forEach(event::with);
+                yield event;
+            }
+            case Notice.Assigned assigned ->
+                Events.of(assigned.to().isEmpty() ? EventCode.UNASSIGNED : EventCode.ASSIGNED)
+                        .with("system", assigned.system())
+                        .with("group", assigned.groups().get(0))
+                        .with("count", assigned.groups().size())
+                        .with("from", Joiner.on(' ').join(assigned.from()))
+                        .with("to", Joiner.on(' ').join(assigned.to()));
+            case Notice.Suspected suspected ->
+                Events.of(EventCode.SERVER_SUSPECTED)
+                        .with("server", suspected.server())
+                        .with("silent_ms", suspected.silent().toMillis());
+            case Notice.Stalled stalled ->
+                Events.of(EventCode.PROCESS_PAUSED)
+                        .with("paused_ms", stalled.length().toMillis());
+            case Notice.Voted voted ->
+                Events.of(EventCode.VOTED)
+                        .with("vote", voted.vote() instanceof Vote.Agreed ? "yes" : "no")
+                        .with("round", voted.round().ballot());
+            case Notice.Chosen chosen ->
+                Events.of(EventCode.VIEW_CHOSEN)
+                        .with("epoch", chosen.view().epoch())
+                        .with("round", chosen.round().ballot());
+            case Notice.Installed installed ->
+                Events.of(EventCode.VIEW_INSTALLED)
+                        .with("epoch", installed.view().epoch());
+            case Notice.IncarnationStarted started ->
+                Events.of(EventCode.INCARNATION_STARTED).with("incarnation", started.incarnation());
+            case Notice.ConfigDiffers differs ->
+                Events.of(EventCode.CONFIG_DIFFERS)
+                        .with("server", differs.other())
+                        .with("version", differs.version());
+            case Notice.Revised revised ->
+                Events.of(revised.isPaused() ? EventCode.CLUSTER_PAUSED : EventCode.CONFIG_CHANGED)
+                        .with("revision", revised.revision());
+            // The first two are routine, and the others are published or taken elsewhere.
+            case Notice.Accepted _,
+                    Notice.ProposalEnded _,
+                    Notice.ScriptRan _,
+                    Notice.ContactsHeard _,
+                    Notice.ReportHeard _ -> throw new AssertionError("no event for " + notice);
+        };
     }
 
     /**
@@ -131,62 +136,46 @@ final class NoticePublisher {
     }
 
     private static String word(Vote vote) {
-        if (vote instanceof Vote.NotYet later) {
-            return "not yet (" + later.reason() + ", in " + later.in().toMillis() + " ms)";
-        }
-        if (vote instanceof Vote.Opposed opposed) {
-            return "no (" + opposed.reason() + ")";
-        }
-        return "yes";
+        return switch (vote) {
+            case Vote.NotYet later ->
+                "not yet (" + later.reason() + ", in " + later.in().toMillis() + " ms)";
+            case Vote.Opposed opposed -> "no (" + opposed.reason() + ")";
+            case Vote.Agreed _ -> "yes";
+        };
     }
 
     private static String words(Change change) {
-        if (change instanceof Change.Up up) {
-            return up.server() + " comes up with incarnation "
-                    + up.incarnation().number();
-        }
-        if (change instanceof Change.Down down) {
-            return down.server()
-                    + " goes down, its incarnation "
-                    + down.incarnation().number()
-                    + " is over";
-        }
-        if (change instanceof Change.Leaving leaving) {
-            return leaving.server() + " is leaving, and hands over what it has released";
-        }
-        if (change instanceof Change.Out out) {
-            return out.server() + " leaves, before incarnation "
-                    + out.incarnation().number();
-        }
-        if (change instanceof Change.Admit admit) {
-            return admit.server()
-                    + (admit.identity() == admit.formerIdentity()
-                            ? " becomes a voter"
-                            : admit.formerIdentity() == 0 ? " comes in" : " comes in with another data_dir");
-        }
-        if (change instanceof Change.Configure configure) {
-            return "revision " + configure.configVersion().version() + " takes effect";
-        }
-        if (change instanceof Change.Renew) {
-            return "either server may ask the witness again";
-        }
-        if (change instanceof Change.Form) {
-            return "the cluster is formed";
-        }
-        if (change instanceof Change.SetConditions set) {
-            return words(set);
-        }
-        if (change instanceof Change.Exclude exclude) {
-            return group(exclude.exclusion()) + " is not given to "
-                    + exclude.exclusion().server();
-        }
-        if (change instanceof Change.Include include) {
-            return group(include.exclusion())
-                    + " is given to "
-                    + include.exclusion().server()
-                    + " again";
-        }
-        return change.toString();
+        return switch (change) {
+            case Change.Up up ->
+                up.server() + " comes up with incarnation " + up.incarnation().number();
+            case Change.Down down ->
+                down.server()
+                        + " goes down, its incarnation "
+                        + down.incarnation().number()
+                        + " is over";
+            case Change.Leaving leaving -> leaving.server() + " is leaving, and hands over what it has released";
+            case Change.Out out ->
+                out.server() + " leaves, before incarnation "
+                        + out.incarnation().number();
+            case Change.Admit admit ->
+                admit.server()
+                        + (admit.identity() == admit.formerIdentity()
+                                ? " becomes a voter"
+                                : admit.formerIdentity() == 0 ? " comes in" : " comes in with another data_dir");
+            case Change.Configure configure ->
+                "revision " + configure.configVersion().version() + " takes effect";
+            case Change.Renew _ -> "either server may ask the witness again";
+            case Change.Form _ -> "the cluster is formed";
+            case Change.SetConditions set -> words(set);
+            case Change.Exclude exclude ->
+                group(exclude.exclusion()) + " is not given to "
+                        + exclude.exclusion().server();
+            case Change.Include include ->
+                group(include.exclusion())
+                        + " is given to "
+                        + include.exclusion().server()
+                        + " again";
+        };
     }
 
     private static String words(Change.SetConditions set) {

@@ -144,9 +144,9 @@ class UpgradeTest {
                 .and(wire + "HeaderCodec", "| bits(header.flags())", "| bits(header.flags()) | 1 << 20")
                 .and(
                         wire + "MessageCodec",
-                        "if (body instanceof Message.Ack ack) {",
-                        "if (body instanceof Message.Ping) { out.fixed(42); }"
-                                + " else if (body instanceof Message.Ack ack) {")
+                        "void writeBody(WireWriter out, Message.Body body) {",
+                        "void writeBody(WireWriter out, Message.Body body) {"
+                                + " if (body instanceof Message.Ping) { out.fixed(42); }")
                 .and(wire + "ChangeCodec", "REASONS.indexOf(opposed.reason())", "99")
                 .and(
                         wire + "PersistentStateCodec",

@@ -2,7 +2,6 @@ package flip.agent.control.command;
 
 import com.google.common.base.Ascii;
 import com.google.common.base.Stopwatch;
-import com.google.common.collect.ImmutableMap;
 import flip.agent.api.AdminCommand;
 import flip.agent.api.AgentUnavailableException;
 import flip.agent.api.BadRequestException;
@@ -18,7 +17,6 @@ import flip.agent.config.edit.ConfigEdit;
 import flip.agent.control.change.ClusterValidator;
 import flip.agent.control.change.ConfigPlanner;
 import flip.agent.control.change.HostValidator;
-import flip.agent.control.change.PlannedChange;
 import flip.agent.control.change.ProposalSubmitter;
 import flip.agent.control.file.ConfigReconciler;
 import flip.agent.control.file.ConfigReloader;
@@ -33,11 +31,8 @@ import flip.systems.catalog.Order;
 import flip.systems.catalog.RefusedChangeException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
-import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /**
@@ -68,7 +63,9 @@ public final class CommandExecutor {
     private final LocalConfigFile ownFile;
     private final HandoverMonitor monitor;
     private final Duration retryTimeout;
-    private final ImmutableMap<Class<?>, Action<AdminCommand>> actions;
+    private final ClusterAccess cluster;
+    private final ConfigCommands config;
+    private final KeyCommands rotation;
     private volatile Supplier<ElectionReport> elections = () -> ElectionReport.NONE;
 
     /**
@@ -98,48 +95,34 @@ public final class CommandExecutor {
         ConfigPlanner planner = new ConfigPlanner(host.self(), validator);
         configReconciler = new ConfigReconciler(file, host, planner, cluster, proposals, keys);
         configReloader = new ConfigReloader(ownFile, host, keys, cluster, configReconciler);
-        actions = actions(cluster, new ConfigCommands(host, planner, ownFile, configReloader, keys));
+        this.cluster = cluster;
+        config = new ConfigCommands(host, planner, ownFile, configReloader, keys);
+        rotation = new KeyCommands(keys);
     }
 
-    private interface Action<T> {
-        CommandResponse run(Execution execution, T command);
-    }
-
-    /** Says which method carries out each command. */
-    private ImmutableMap<Class<?>, Action<AdminCommand>> actions(ClusterAccess cluster, ConfigCommands config) {
-        KeyCommands rotation = new KeyCommands(keys);
-        return ImmutableMap.ofEntries(
-                on(
-                        AdminCommand.Drain.class,
-                        (run, it) -> new DrainCommands(run, it, cluster, () -> elections.get()).drain()),
-                on(AdminCommand.Undrain.class, UndrainCommands::undrain),
-                on(AdminCommand.Move.class, MoveCommands::move),
-                on(AdminCommand.Failback.class, MoveCommands::failback),
-                on(AdminCommand.Drill.class, MoveCommands::drill),
-                on(AdminCommand.Disable.class, (run, it) -> DisableCommands.disable(run, it, cluster)),
-                onPlain(AdminCommand.Enable.class, DisableCommands::enable),
-                onPlain(AdminCommand.Pause.class, PauseCommands::pause),
-                on(AdminCommand.Resume.class, (run, it) -> PauseCommands.resume(run)),
-                on(AdminCommand.ConfirmStopped.class, (run, it) -> StopConfirmation.confirm(run, it, cluster)),
-                on(AdminCommand.Apply.class, config::apply),
-                on(AdminCommand.Reload.class, (run, it) -> config.reload(run)),
-                onPlain(AdminCommand.AddServer.class, config::addServer),
-                on(AdminCommand.RemoveServer.class, config::removeServer),
-                onPlain(AdminCommand.AddData.class, config::addData),
-                onPlain(AdminCommand.RemoveData.class, config::removeData),
-                on(AdminCommand.AddKey.class, rotation::add),
-                on(AdminCommand.UseKey.class, rotation::use),
-                on(AdminCommand.RemoveKey.class, rotation::remove));
-    }
-
-    private static <T> Map.Entry<Class<T>, Action<AdminCommand>> on(Class<T> type, Action<T> action) {
-        return Map.entry(type, (execution, command) -> action.run(execution, type.cast(command)));
-    }
-
-    /** For a command that only plans, and leaves all else to the common sequence. */
-    private static <T> Map.Entry<Class<T>, Action<AdminCommand>> onPlain(
-            Class<T> type, BiFunction<CommandDraft, T, PlannedChange> plan) {
-        return on(type, (execution, command) -> execution.run(draft -> plan.apply(draft, command)));
+    /** Hands a command to the method that carries it out. */
+    private CommandResponse dispatch(Execution run) {
+        return switch (run.request().command()) {
+            case AdminCommand.Drain it -> new DrainCommands(run, it, cluster, () -> elections.get()).drain();
+            case AdminCommand.Undrain it -> UndrainCommands.undrain(run, it);
+            case AdminCommand.Move it -> MoveCommands.move(run, it);
+            case AdminCommand.Failback it -> MoveCommands.failback(run, it);
+            case AdminCommand.Drill it -> MoveCommands.drill(run, it);
+            case AdminCommand.Disable it -> DisableCommands.disable(run, it, cluster);
+            case AdminCommand.Enable it -> run.run(draft -> DisableCommands.enable(draft, it));
+            case AdminCommand.Pause it -> run.run(draft -> PauseCommands.pause(draft, it));
+            case AdminCommand.Resume _ -> PauseCommands.resume(run);
+            case AdminCommand.ConfirmStopped it -> StopConfirmation.confirm(run, it, cluster);
+            case AdminCommand.Apply it -> config.apply(run, it);
+            case AdminCommand.Reload _ -> config.reload(run);
+            case AdminCommand.AddServer it -> run.run(draft -> config.addServer(draft, it));
+            case AdminCommand.RemoveServer it -> config.removeServer(run, it);
+            case AdminCommand.AddData it -> run.run(draft -> config.addData(draft, it));
+            case AdminCommand.RemoveData it -> run.run(draft -> config.removeData(draft, it));
+            case AdminCommand.AddKey it -> rotation.add(run, it);
+            case AdminCommand.UseKey it -> rotation.use(run, it);
+            case AdminCommand.RemoveKey it -> rotation.remove(run, it);
+        };
     }
 
     /** Sets the source of reports on elections, which must not block. */
@@ -215,12 +198,10 @@ public final class CommandExecutor {
      */
     private CommandResponse run(Execution execution) {
         CommandRequest request = execution.request();
-        Action<AdminCommand> action =
-                Objects.requireNonNull(actions.get(request.command().getClass()), request.name());
         Stopwatch watch = Stopwatch.createStarted();
         while (true) {
             try {
-                return action.run(execution, request.command());
+                return dispatch(execution);
             } catch (CommandException e) {
                 if (!e.code().equals(CommandException.OVERTAKEN)
                         || request.revision().isPresent()
