@@ -13,6 +13,17 @@ public record DataGroupName(String system, String group) implements Comparable<D
         return system.equals(other.system) ? group.compareTo(other.group) : system.compareTo(other.system);
     }
 
+    /** Written out, as is {@link #equals}, because the generated methods are slow without the optimizing compiler. */
+    @Override
+    public int hashCode() {
+        return 31 * system.hashCode() + group.hashCode();
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof DataGroupName name && group.equals(name.group) && system.equals(name.system);
+    }
+
     @Override
     public String toString() {
         return system + "/" + group;

@@ -13,6 +13,17 @@ public record DatumName(String system, String datum) implements Comparable<Datum
         return system.equals(other.system) ? datum.compareTo(other.datum) : system.compareTo(other.system);
     }
 
+    /** Written out, as is {@link #equals}, because the generated methods are slow without the optimizing compiler. */
+    @Override
+    public int hashCode() {
+        return 31 * system.hashCode() + datum.hashCode();
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof DatumName name && datum.equals(name.datum) && system.equals(name.system);
+    }
+
     @Override
     public String toString() {
         return system + "/" + datum;

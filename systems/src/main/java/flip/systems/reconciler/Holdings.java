@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,6 +44,9 @@ public final class Holdings {
 
     /** The steps of each datum, by position. Steps that have never begun may be missing at the end. */
     private final Map<DatumName, List<Holding>> holdings = new TreeMap<>();
+
+    /** The same, for look-ups. A reconciliation makes several for each datum, and a tree is ten times slower. */
+    private final Map<DatumName, List<Holding>> byName = new LinkedHashMap<>();
 
     private final Set<String> acquiredSystems = new TreeSet<>();
 
@@ -116,7 +120,8 @@ public final class Holdings {
     }
 
     private Holding findOrAdd(ConfiguredDatum configuredDatum, int position) {
-        List<Holding> steps = holdings.computeIfAbsent(configuredDatum.name(), name -> new ArrayList<>(1));
+        List<Holding> steps = byName.computeIfAbsent(
+                configuredDatum.name(), name -> holdings.computeIfAbsent(name, _ -> new ArrayList<>(1)));
         while (steps.size() <= position) {
             steps.add(Holding.down(configuredDatum, steps.size()));
         }
@@ -249,6 +254,7 @@ public final class Holdings {
             throw new AssertionError(name + " is forgotten while it is " + state(name));
         }
         holdings.remove(name);
+        byName.remove(name);
     }
 
     private void index(Holding holding) {
@@ -282,7 +288,7 @@ public final class Holdings {
 
     /** The steps of a datum that have begun here, by position. */
     List<Holding> steps(DatumName name) {
-        return holdings.getOrDefault(name, List.of());
+        return byName.getOrDefault(name, List.of());
     }
 
     /** Finds a step of a datum. The positions count from 0, in the order in which the steps are acquired. */
@@ -336,6 +342,9 @@ public final class Holdings {
     private HoldingState stateOf(List<Holding> steps) {
         if (steps.isEmpty()) {
             return HoldingState.DOWN;
+        }
+        if (steps.size() == 1 && steps.get(0).configuredDatum().spec().steps().size() == 1) {
+            return steps.get(0).state();
         }
         Set<HoldingState> states = EnumSet.noneOf(HoldingState.class);
         states.addAll(stepStates(steps).values());

@@ -5,6 +5,7 @@ import flip.agent.driver.ResidentProgram.Demand;
 import flip.agent.driver.ResidentProgram.Directive;
 import flip.agent.os.IpAddress;
 import flip.agent.os.PercentEncoding;
+import flip.agent.os.ProcFs;
 import flip.agent.telemetry.Events;
 import flip.membership.protocol.Message;
 import flip.systems.catalog.ResourceAgent;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +40,12 @@ final class Driver implements ResidentProgram {
 
     /** Time between two {@code clock} requests while nothing is held. */
     private static final Duration IDLE_POLL_PERIOD = Duration.ofSeconds(5);
+
+    /** Further time that a late process gets for each entry, while it is at work. */
+    private static final Duration GRACE_PER_ENTRY = Duration.ofMillis(2);
+
+    /** Time after a line of the process in which it counts as at work, because more lines may wait in the pipe. */
+    private static final Duration PROGRESS_TIME = Duration.ofMillis(50);
 
     /** A request, and the word in {@code hello} by which a driver offers it. */
     private static final String SUSPEND = "suspend";
@@ -72,6 +80,8 @@ final class Driver implements ResidentProgram {
 
     private long leaseEndMillis;
     private boolean offersKernelLease;
+    private long lastAnswerNanos = System.nanoTime();
+    private BooleanSupplier isAtWork = () -> false;
 
     /** Whether the present process can release a datum and keep its connections. */
     private boolean offersSuspend;
@@ -291,6 +301,7 @@ final class Driver implements ResidentProgram {
 
     @Override
     public void onProcess(DriverProcess process) {
+        isAtWork = () -> ProcFs.isAtWork(process.pid(), _ -> true);
         fallback.use(name.equals(ResourceAgent.JOBS) ? process.lock().map(JobCleanup::new) : process.cleanup());
         if (wanted.orElse(false)) {
             fallback.prepare();
@@ -366,6 +377,7 @@ final class Driver implements ResidentProgram {
 
     @Override
     public boolean onMessage(DriverMessage message, long nowNanos) {
+        lastAnswerNanos = nowNanos;
         if (message instanceof DriverMessage.Finished job) {
             Events.of(EventCode.JOB_FINISHED)
                     .with("system", job.system())
@@ -400,7 +412,8 @@ final class Driver implements ResidentProgram {
 
     @Override
     public List<Directive> due(long nowNanos, String problem) {
-        Optional<Directive> replace = requests.overdue(nowNanos, problem, () -> killDeferredUntil(nowNanos));
+        Optional<Directive> replace =
+                requests.overdue(nowNanos, problem, () -> killDeferredUntil(nowNanos), () -> grace(nowNanos));
         replace.ifPresent(directives::add);
         if (nextClockNanos.filter(at -> nowNanos - at >= 0).isPresent()) {
             // A driver that hangs is killed, because its data must be released before the lease
@@ -423,12 +436,27 @@ final class Driver implements ResidentProgram {
      * them in time anyway, so a stalled process may recover until its end.
      */
     private long killDeferredUntil(long nowNanos) {
-        if (!ready || !offersKernelLease || !fallback.isAllUnderKernelLease()) {
+        if (!isAllUnderKernelLease()) {
             return nowNanos;
         }
         long leftByTimeOfDay =
                 TimeUnit.MILLISECONDS.toNanos(Math.max(0, confirmedLeaseEndMillis - System.currentTimeMillis()));
         return nowNanos + Math.min(confirmedLeaseEndNanos - nowNanos, leftByTimeOfDay);
+    }
+
+    /**
+     * Returns how much later than that the process may answer. The kernel needs seconds to remove thousands of
+     * addresses, which it has silenced already, and would be no faster after a kill. A process that is stopped or
+     * blocked gets no more time.
+     */
+    private Duration grace(long nowNanos) {
+        boolean isSpared = isAllUnderKernelLease()
+                && (nowNanos - lastAnswerNanos < PROGRESS_TIME.toNanos() || isAtWork.getAsBoolean());
+        return isSpared ? GRACE_PER_ENTRY.multipliedBy(fallback.countMaybeHeld()) : Duration.ZERO;
+    }
+
+    private boolean isAllUnderKernelLease() {
+        return ready && offersKernelLease && fallback.isAllUnderKernelLease();
     }
 
     private void send(DriverRequest request, long nowNanos) {

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Requests to one driver: those that wait until it is ready, and those that it has not answered. */
@@ -142,8 +143,10 @@ final class DriverRequests {
      * answer for too long.
      *
      * @param killDeferredUntil tells until when a silent process need not be killed, because the kernel guards its data
+     * @param grace tells how much more time the process deserves because it is at work; zero if it is not
      */
-    Optional<Directive> overdue(long nowNanos, String problem, LongSupplier killDeferredUntil) {
+    Optional<Directive> overdue(
+            long nowNanos, String problem, LongSupplier killDeferredUntil, Supplier<Duration> grace) {
         if (nowNanos - dueNanos < 0) {
             return Optional.empty();
         }
@@ -162,6 +165,8 @@ final class DriverRequests {
         if (expiredLimits.stream().anyMatch(ReplyDeadline::isAtOnce)) {
             long until = killDeferredUntil.getAsLong();
             expiredLimits.removeIf(limit -> limit.isAtOnce() && limit.postpone(until, nowNanos));
+            Duration more = expiredLimits.isEmpty() ? Duration.ZERO : grace.get();
+            expiredLimits.removeIf(limit -> limit.isAtOnce() && more.isPositive() && limit.spare(more, nowNanos));
             sent.values().forEach(request -> request.limits().forEach(this::schedulePoll));
         }
         return expiredLimits.stream()

@@ -94,6 +94,10 @@ final class FallbackRelease {
                 && maybeHeld.values().stream().allMatch(it -> it.settings().kernelLease());
     }
 
+    int countMaybeHeld() {
+        return maybeHeld.size();
+    }
+
     /** Returns whether this run can be carried out without a process. */
     boolean covers(Run run) {
         return cleanup.isPresent() && run.verb() == Verb.DOWN;

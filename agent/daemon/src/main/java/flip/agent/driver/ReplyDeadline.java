@@ -2,6 +2,7 @@ package flip.agent.driver;
 
 import flip.agent.driver.ResidentProgram.Directive;
 import java.time.Duration;
+import java.util.OptionalLong;
 
 /**
  * Time limit for the answer to one request. A prompt limit counts missed polls, not time. So a pause of this process,
@@ -11,12 +12,16 @@ final class ReplyDeadline {
     /** Number of polls for an answer that is due at once. */
     private static final int POLLS = 5;
 
+    /** Time between two looks at a late driver that is still at work. */
+    private static final Duration SPARE_PERIOD = Duration.ofMillis(20);
+
     private final Duration length;
     private final int polls;
     private final boolean atOnce;
     private long nextPollNanos;
     private int misses;
     private boolean isPostponed;
+    private OptionalLong sparedUntilNanos = OptionalLong.empty();
 
     private ReplyDeadline(Duration length, int polls, boolean atOnce, long nowNanos) {
         this.length = length;
@@ -65,6 +70,17 @@ final class ReplyDeadline {
         }
         isPostponed = true;
         nextPollNanos = untilNanos;
+        return true;
+    }
+
+    /** Moves the end of a limit that is over by a little, and in all by no more than the grace of the first call. */
+    boolean spare(Duration grace, long nowNanos) {
+        long until = sparedUntilNanos.orElse(nowNanos + grace.toNanos());
+        sparedUntilNanos = OptionalLong.of(until);
+        if (until - nowNanos <= 0) {
+            return false;
+        }
+        nextPollNanos = nowNanos + Math.min(until - nowNanos, SPARE_PERIOD.toNanos());
         return true;
     }
 

@@ -7,6 +7,7 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSetMultimap;
 import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Multimaps;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
@@ -59,6 +60,9 @@ final class LocalNetwork {
     /** Interfaces over which the other servers reach this one; empty if that is not known. */
     private final List<String> own;
 
+    /** The configured addresses that are on their interface, whoever put them there. */
+    private final ImmutableSet<Watched> here;
+
     private LocalNetwork(
             ServerId self,
             ImmutableSet<Watched> configured,
@@ -79,6 +83,7 @@ final class LocalNetwork {
                 .distinct()
                 .forEach(name -> Interfaces.primaryName(name).ifPresent(main -> names.put(name, main)));
         mainNames = names.buildOrThrow();
+        here = ImmutableSet.copyOf(Iterables.filter(configured, this::isHere));
     }
 
     /**
@@ -114,18 +119,19 @@ final class LocalNetwork {
 
     /** Data whose address is on its interface here, whoever put it there. */
     ImmutableSet<DatumName> present() {
-        return here().map(Watched::name).collect(ImmutableSet.toImmutableSet());
+        return here.stream().map(Watched::name).collect(ImmutableSet.toImmutableSet());
     }
 
     /** Data whose address is not on its interface. */
     ImmutableSet<DatumName> absent() {
-        return Sets.difference(configured.stream().map(Watched::name).collect(ImmutableSet.toImmutableSet()), present())
-                .immutableCopy();
+        return Sets.difference(configured, here).stream().map(Watched::name).collect(ImmutableSet.toImmutableSet());
     }
 
-    private Stream<Watched> here() {
-        return configured.stream()
-                .filter(each -> releaseInterfaces(each).anyMatch(it -> addresses.containsEntry(it, each.address())));
+    private boolean isHere(Watched each) {
+        return addresses.containsEntry(main(each), each.address())
+                || each.macLink()
+                        .filter(it -> addresses.containsEntry(it, each.address()))
+                        .isPresent();
     }
 
     /** Interfaces from which a release removes the address. */
@@ -333,11 +339,22 @@ final class LocalNetwork {
 
     /** Problems of the addresses that are here, and do not work as they should. */
     ImmutableList<Problem> problems(Set<DatumName> outdated) {
-        ImmutableSetMultimap<InetAddress, String> expected = configured.stream()
+        // Few addresses, if any, are on another interface than their own, so the others are sorted out first.
+        Set<InetAddress> suspects = new HashSet<>();
+        for (Watched each : configured) {
+            Set<String> names = addresses.inverse().get(each.address());
+            if (names.size() > (names.contains(main(each)) ? 1 : 0)) {
+                suspects.add(each.address());
+            }
+        }
+        List<Watched> elsewhere = configured.stream()
+                .filter(it -> suspects.contains(it.address()))
+                .toList();
+        ImmutableSetMultimap<InetAddress, String> expected = elsewhere.stream()
                 .collect(ImmutableSetMultimap.flatteningToImmutableSetMultimap(
                         Watched::address, this::releaseInterfaces));
         ImmutableList.Builder<Problem> problems = ImmutableList.builder();
-        for (Watched each : configured) {
+        for (Watched each : elsewhere) {
             Sets.difference(addresses.inverse().get(each.address()), expected.get(each.address())).stream()
                     // An address with former settings may be on its former interface.
                     .filter(name -> isAnswered(each, name) && !outdated.contains(each.name()))
@@ -347,7 +364,8 @@ final class LocalNetwork {
         }
         // One problem for each interface and version of IP is enough: further ones would say the same.
         Map<String, Watched> first = new TreeMap<>();
-        here().filter(each -> each.ours() && !isRouted(each) && !hasLinkLocalRoute(each))
+        here.stream()
+                .filter(each -> each.ours() && !isRouted(each) && !hasLinkLocalRoute(each))
                 .forEach(each -> first.putIfAbsent(main(each) + isIpv4(each.address()), each));
         for (Watched each : first.values()) {
             boolean ipv4 = isIpv4(each.address());

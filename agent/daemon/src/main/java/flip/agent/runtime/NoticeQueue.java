@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
@@ -23,14 +22,19 @@ import java.util.function.Consumer;
  */
 final class NoticeQueue {
     private final Node node;
-    private final Executor output;
+    private final TimeSlicedExecutor output;
     private final FailoverTracker failovers;
     private final NoticePublisher publisher = new NoticePublisher();
     private final List<Notice> waiting = new ArrayList<>();
     private final Map<ConfigVersion, CompletableFuture<Notice.ProposalEnded>> proposals = new HashMap<>();
 
     NoticeQueue(
-            ServerId self, Node node, AgentClock clock, EventJournal journal, Consumer<Event> events, Executor output) {
+            ServerId self,
+            Node node,
+            AgentClock clock,
+            EventJournal journal,
+            Consumer<Event> events,
+            TimeSlicedExecutor output) {
         this.node = node;
         this.output = output;
         failovers = new FailoverTracker(
@@ -57,7 +61,9 @@ final class NoticeQueue {
         List<Notice> due = List.copyOf(waiting);
         waiting.clear();
         for (Notice notice : due) {
-            if (!(notice instanceof Notice.ReportHeard)) {
+            if (notice instanceof Notice.ScriptRan run && !run.failed()) {
+                output.executeMinor(() -> publisher.publish(notice));
+            } else if (!(notice instanceof Notice.ReportHeard)) {
                 output.execute(() -> publisher.publish(notice));
             }
             if (notice instanceof Notice.ProposalEnded ended) {

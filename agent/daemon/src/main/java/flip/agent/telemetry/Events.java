@@ -32,7 +32,20 @@ public final class Events {
 
     private static volatile Optional<EventJournal> journal = Optional.empty();
 
+    private static final ScopedValue<Instant> TIME = ScopedValue.newInstance();
+
     private Events() {}
+
+    /** Returns a task whose events and log lines have the present time, however late it runs. */
+    public static Runnable datedNow(Runnable task) {
+        Instant now = Instant.now();
+        return () -> ScopedValue.where(TIME, now).run(task);
+    }
+
+    /** Returns the time of what this thread is publishing. */
+    static Instant time() {
+        return TIME.isBound() ? TIME.get() : Instant.now();
+    }
 
     /** Names the journal. Earlier events are only in the log. */
     public static void recordIn(EventJournal opened) {
@@ -91,7 +104,7 @@ public final class Events {
                 line = line.addKeyValue(field.getKey(), field.getValue());
             }
             line.log(message.getMessage());
-            journal.ifPresent(it -> it.add(Instant.now(), code, message.getMessage(), fields));
+            journal.ifPresent(it -> it.add(time(), code, message.getMessage(), fields));
         }
     }
 

@@ -53,6 +53,7 @@ public final class FakeDriver implements AutoCloseable {
             'alive throws') printf 'Error: first\\n\\tat it\\nError: second\\n\\t... 11 more\\n' >&2; exit 1 ;;
             'alive buggy') echo 'flip-internal-error: a bug' >&2; echo "$id ok" ;;
                 'down sticks') [ -e "$here/stuck" ] || { : >"$here/stuck"; while :; do sleep 1; done; }; echo "$id ok" ;;
+                'down toils') (sleep 1; : >"$here/toiled") & until [ -e "$here/toiled" ]; do :; done; echo "$id ok" ;;
                 'alive silent') ;;
                 *unleased) echo "$id unleased it is over" ;;
                 *fails) echo "$id failed no such interface" ;;

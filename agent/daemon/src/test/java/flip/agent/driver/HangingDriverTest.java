@@ -14,10 +14,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Drivers that do not answer, with one in shell. */
 class HangingDriverTest {
@@ -131,6 +134,25 @@ class HangingDriverTest {
         assertThat(FakeDriver.ended(down)).isInstanceOf(RunOutcome.Succeeded.class);
         assertThat(fake.pids()).hasSize(2);
         assertThat(watch.elapsed()).isBetween(lease.minusMillis(10), TIMEOUT);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"toils, true, 1", "toils, false, 2", "sticks, true, 2"})
+    void aLateDriverIsSparedOnlyWhileItWorksUnderAKernelLease(String datum, String kernelLease, int processes)
+            throws IOException {
+        fake.with("words", "kernel_lease=nftables");
+        fake.environment = ImmutableSortedMap.of("FLIP_CONFIG_kernel_lease", kernelLease);
+        fake.alive("ip", datum);
+        IntStream.range(0, 2000)
+                .mapToObj(it -> fake.start(fake.asked(ALIVE, "ip", "n" + it, TIMEOUT)))
+                .toList()
+                .forEach(FakeDriver::ended);
+        fake.lease("ip", Duration.ofMillis(100));
+
+        CompletableFuture<RunOutcome> down = fake.start(fake.asked(DOWN, "ip", datum, TIMEOUT, GRACE));
+
+        assertThat(FakeDriver.ended(down)).isInstanceOf(RunOutcome.Succeeded.class);
+        assertThat(fake.pids()).hasSize(processes);
     }
 
     /** The request needed a lease, which has ended. */

@@ -34,6 +34,17 @@ class TimeSlicedExecutorTest {
     }
 
     @Test
+    void aNoticePassesThousandsOfLinesAboutAddresses() {
+        IntStream.range(0, 5000).forEach(it -> executor.executeMinor(() -> done.add(it)));
+        executor.execute(() -> done.add(-1));
+
+        executor.drain();
+
+        assertThat(done.indexOf(-1)).isEqualTo(2 + TimeSlicedExecutor.CROWDED);
+        assertThat(done).filteredOn(it -> it >= 0).hasSize(5000).isSorted();
+    }
+
+    @Test
     void aFloodLosesNothingAndStaysBounded() {
         submit(TimeSlicedExecutor.MAX_WAITING + 100);
         assertThat(done).hasSize(100);

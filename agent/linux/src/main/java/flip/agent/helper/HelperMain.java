@@ -10,6 +10,7 @@ import flip.agent.helper.watch.Watch;
 import flip.agent.kernel.Kernel;
 import flip.agent.kernel.NativeKernel;
 import flip.agent.os.JnaLoader;
+import flip.agent.os.ProcFs;
 import flip.agent.os.Signals;
 import flip.agent.os.Threads;
 import java.io.IOException;
@@ -18,6 +19,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -31,6 +34,9 @@ import java.util.function.UnaryOperator;
 public final class HelperMain {
     /** Driver and watch sleep nearly always. When they wake, an address may be on two hosts. */
     private static final int NICENESS = -15;
+
+    /** The thread of the agent's core, and the garbage collector, which stops it. */
+    private static final Set<String> CORE_THREADS = Set.of("flip-node", "VM Thread");
 
     /** Above the sockets of a hundred interfaces. */
     private static final int HIGH_DESCRIPTOR = 250;
@@ -95,7 +101,10 @@ public final class HelperMain {
             // sockets take 20 ms each. The agent waits for these two.
             kernel.fcntl(1, Kernel.F_DUPFD_CLOEXEC, HIGH_DESCRIPTOR);
             kernel.fcntl(lock.fd(), Kernel.F_DUPFD_CLOEXEC, HIGH_DESCRIPTOR);
-            return lock.acquire(agent) ? new AddressDriver(kernel, log, agent, lock).run() : 1;
+            long parent =
+                    ProcessHandle.current().parent().map(ProcessHandle::pid).orElse(0L);
+            BooleanSupplier isAgentBusy = () -> ProcFs.isAtWork(parent, CORE_THREADS::contains);
+            return lock.acquire(agent) ? new AddressDriver(kernel, log, agent, lock, isAgentBusy).run() : 1;
         }
         if (arguments.equals(List.of("watch"))) {
             Log log = Log.toStandardError(kernel, "ip_watch");

@@ -25,11 +25,16 @@ public record IpAddress(InetAddress inetAddress, String zone) {
     /** Reads an address. The result is empty for any other text, such as a host name. */
     public static Optional<IpAddress> parse(String text) {
         Matcher literal = LITERAL.matcher(text);
-        if (!literal.matches() || !InetAddresses.isInetAddress(literal.group(1))) {
+        if (!literal.matches()) {
+            return Optional.empty();
+        }
+        InetAddress address;
+        try {
+            address = InetAddresses.forString(literal.group(1));
+        } catch (IllegalArgumentException notAnAddress) {
             return Optional.empty();
         }
         String zone = Optional.ofNullable(literal.group(2)).orElse("");
-        InetAddress address = InetAddresses.forString(literal.group(1));
         return zone.isEmpty() || address instanceof Inet6Address
                 ? Optional.of(new IpAddress(address, zone))
                 : Optional.empty();
@@ -42,7 +47,8 @@ public record IpAddress(InetAddress inetAddress, String zone) {
 
     /** Reads the address of a datum such as {@code 10.0.0.50/24}. The prefix length is not checked. */
     public static Optional<IpAddress> ofDatum(String datum) {
-        return parse(datum.split("/", 2)[0]);
+        int slash = datum.indexOf('/');
+        return parse(slash < 0 ? datum : datum.substring(0, slash));
     }
 
     /** Reads an address that has no zone, and is no IPv4 address written as IPv6. */

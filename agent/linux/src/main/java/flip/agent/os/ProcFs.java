@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /** Reads processes from {@code /proc}. A process may end at any moment, so that is no error. */
@@ -66,6 +67,23 @@ public final class ProcFs {
                         Integer.parseInt(fields.get(2)),
                         Integer.parseInt(fields.get(5)),
                         Integer.parseInt(fields.get(16))));
+    }
+
+    /**
+     * Returns whether one of these threads of a process runs, or waits only for a processor. That tells a process with
+     * much to do from one that is stopped or blocked.
+     *
+     * @param threads selects by name, which Linux cuts to 15 characters
+     */
+    public static boolean isAtWork(long pid, Predicate<String> threads) {
+        for (Path thread : numbered(ALL.resolve(pid + "/task"))) {
+            String stat = text(thread.resolve("stat"));
+            int end = stat.lastIndexOf(')');
+            if (end > 0 && stat.startsWith(") R", end) && threads.test(stat.substring(stat.indexOf('(') + 1, end))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns the first value of a line in {@code /proc/self/status}, or "". */

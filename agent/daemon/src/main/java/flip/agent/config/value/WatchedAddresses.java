@@ -2,6 +2,7 @@ package flip.agent.config.value;
 
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.MapMaker;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import flip.agent.address.VirtualMac;
@@ -18,6 +19,8 @@ import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
 import java.net.InetAddress;
 import java.util.Collection;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -29,6 +32,16 @@ import java.util.TreeSet;
 public final class WatchedAddresses {
     /** Interfaces without other hosts. */
     private static final ImmutableSet<String> LOOPBACKS = ImmutableSet.of("lo", "lo0");
+
+    /**
+     * The results of {@link #of(SystemSpec, boolean)}, by the identity of the system. Each scan of the host needs them,
+     * and a change needs them several times.
+     */
+    private static final Map<SystemSpec, ImmutableSet<Watched>> OURS =
+            new MapMaker().weakKeys().makeMap();
+
+    private static final Map<SystemSpec, ImmutableSet<Watched>> OF_OTHERS =
+            new MapMaker().weakKeys().makeMap();
 
     private WatchedAddresses() {}
 
@@ -59,6 +72,12 @@ public final class WatchedAddresses {
             boolean routed,
             Optional<VirtualMac> mac,
             String configJson) {
+        /** The name alone tells two apart, and is much faster to hash. */
+        @Override
+        public int hashCode() {
+            return name.hashCode();
+        }
+
         /** Returns the name of the link of its virtual MAC. */
         public Optional<String> macLink() {
             return mac.map(VirtualMac::linkName);
@@ -83,23 +102,28 @@ public final class WatchedAddresses {
 
     /** The watched addresses of some systems, whichever program holds them. */
     public static ImmutableSet<Watched> of(Collection<SystemSpec> systems, ServerId self) {
-        ImmutableSet.Builder<Watched> all = ImmutableSet.builder();
-        for (SystemSpec spec : systems) {
-            boolean ours = spec.servers().contains(self);
-            for (DataGroup group : spec.groups()) {
+        List<ImmutableSet<Watched>> all = systems.stream()
+                .map(spec -> of(spec, spec.servers().contains(self)))
+                .filter(it -> !it.isEmpty())
+                .toList();
+        return all.size() == 1 ? all.getFirst() : ImmutableSet.copyOf(Iterables.concat(all));
+    }
 
+    private static ImmutableSet<Watched> of(SystemSpec spec, boolean ours) {
+        return (ours ? OURS : OF_OTHERS).computeIfAbsent(spec, _ -> {
+            ImmutableSet.Builder<Watched> all = ImmutableSet.builder();
+            for (DataGroup group : spec.groups()) {
                 for (Datum datum : Iterables.filter(group.data(), it -> isWatched(spec, it))) {
                     String interfaceName = datum.settings().interfaceName().orElseThrow();
-                    InetAddress address = address(datum);
                     DatumName name = new DatumName(spec.name(), datum.id());
                     boolean routed = datum.settings().routes().isPresent();
                     Optional<VirtualMac> mac = datum.settings().mac().flatMap(VirtualMac::parse);
                     all.add(new Watched(
-                            name, group.name(), interfaceName, address, ours, routed, mac, datum.configJson()));
+                            name, group.name(), interfaceName, address(datum), ours, routed, mac, datum.configJson()));
                 }
             }
-        }
-        return all.build();
+            return all.build();
+        });
     }
 
     /** Tells whether a script or driver that comes with flip holds the addresses of a system. */
@@ -159,10 +183,7 @@ public final class WatchedAddresses {
 
     /** The watched addresses of a system. */
     public static ImmutableSet<InetAddress> of(SystemSpec spec) {
-        return spec.data()
-                .filter(datum -> isWatched(spec, datum))
-                .map(WatchedAddresses::address)
-                .collect(ImmutableSet.toImmutableSet());
+        return of(spec, true).stream().map(Watched::address).collect(ImmutableSet.toImmutableSet());
     }
 
     /** Interfaces that the data of a system name. */

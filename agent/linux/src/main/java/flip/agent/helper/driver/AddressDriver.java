@@ -24,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * The main loop of {@code ip_driver}, the process that adds and removes floating IPs on behalf of the agent. It speaks
@@ -47,6 +48,12 @@ public final class AddressDriver {
     /** A living agent answers {@code released} within this time. Otherwise its last will is sent. */
     private static final Duration SILENCE_TIMEOUT = Duration.ofMillis(40);
 
+    /** Time between two looks at a silent agent, to see whether it is only busy. */
+    private static final Duration LOOK_PERIOD = Duration.ofMillis(10);
+
+    /** Longest wait for a busy agent, which may be in an endless loop. */
+    private static final Duration BUSY_TIMEOUT = Duration.ofSeconds(10);
+
     private static final Duration AUDIT_PERIOD = Duration.ofMinutes(1);
 
     /** From a notification to the audit. More notifications may follow. */
@@ -62,6 +69,7 @@ public final class AddressDriver {
     private final LineChannel agent;
     private final Holdings holdings;
     private final LastWill will;
+    private final BooleanSupplier isAgentBusy;
 
     /** Systems whose lease has ended and whose release has failed, with the time of the next try. */
     private final Map<String, Moment> unreleased = new HashMap<>();
@@ -70,10 +78,17 @@ public final class AddressDriver {
     private Optional<Reply> reportedTracking = Optional.empty();
 
     private Moment willDue = Moment.FOREVER;
+    private Moment busyUntil = Moment.NEVER;
     private Moment auditDue;
 
-    /** Makes a driver for a caller that has acquired the lock. */
-    public AddressDriver(Kernel kernel, Log log, LineChannel agent, DriverLock lock) throws IOException {
+    /**
+     * Makes a driver for a caller that has acquired the lock.
+     *
+     * @param isAgentBusy tells whether the agent's core is computing, or waiting for a processor
+     */
+    public AddressDriver(Kernel kernel, Log log, LineChannel agent, DriverLock lock, BooleanSupplier isAgentBusy)
+            throws IOException {
+        this.isAgentBusy = isAgentBusy;
         this.kernel = kernel;
         this.log = log;
         this.agent = agent;
@@ -131,6 +146,9 @@ public final class AddressDriver {
             holdings.regroupIfDue();
             if (!will.isPresent() || !holdings.held().isEmpty()) {
                 willDue = Moment.FOREVER;
+            } else if (willDue.isBefore(Moment.FOREVER) && polledAt.isBefore(busyUntil) && isAgentBusy.getAsBoolean()) {
+                // The will would make the agent release and acquire everything, under the load that has made it late.
+                willDue = Moment.later(willDue, kernel.now().plus(SILENCE_TIMEOUT));
             } else if (!willDue.isAfter(polledAt)) {
                 return;
             }
@@ -161,6 +179,9 @@ public final class AddressDriver {
     private Moment nextDue() {
         Moment due = Moment.earlier(
                 willDue, Moment.earlier(auditDue, holdings.announcements().nextDue()));
+        if (willDue.isBefore(Moment.FOREVER)) {
+            due = Moment.earlier(due, kernel.now().plus(LOOK_PERIOD));
+        }
         due = Moment.earlier(due, holdings.suspensionDue());
         due = Moment.earlier(due, holdings.regroupDue());
         due = Moment.earlier(due, holdings.lingering().nextDue());
@@ -323,6 +344,7 @@ public final class AddressDriver {
         // If this process is late, the whole host has probably stalled, and the agent is only just waking up. The will
         // would end the suspended connections, and it has lost as much of its head start over the vote.
         willDue = kernel.now().plus(SILENCE_TIMEOUT).plus(holdings.mayLingerAfterSuspension() ? late : Duration.ZERO);
+        busyUntil = kernel.now().plus(BUSY_TIMEOUT);
         holdings.finish();
     }
 

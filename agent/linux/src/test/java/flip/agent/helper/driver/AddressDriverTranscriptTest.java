@@ -6,6 +6,7 @@ import flip.agent.helper.io.DriverLock;
 import flip.agent.helper.io.LineChannel;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -30,13 +31,17 @@ class AddressDriverTranscriptTest {
     private final SimulatedHost host = new SimulatedHost();
     private final List<String> warnings = new CopyOnWriteArrayList<>();
 
+    private Duration agentBusyUntil = Duration.ZERO;
+
     AddressDriverTranscriptTest() throws IOException {}
 
     private int runUntil(long millis) throws IOException {
         host.closeInputAt(millis);
         LineChannel agent = new LineChannel(host, warnings::add, SimulatedHost.INPUT, SimulatedHost.OUTPUT);
         try (DriverLock lock = DriverLock.open(host, folder.resolve("lock"))) {
-            int exitCode = new AddressDriver(host, warnings::add, agent, lock).run();
+            int exitCode = new AddressDriver(
+                            host, warnings::add, agent, lock, () -> host.now().nanos() < agentBusyUntil.toNanos())
+                    .run();
             assertThat(warnings).noneMatch(it -> it.startsWith("the driver has failed"));
             return exitCode;
         }
@@ -77,6 +82,28 @@ class AddressDriverTranscriptTest {
                         "1040: sends will",
                         "1060: sends will",
                         "1140: sends will");
+    }
+
+    @Test
+    void aBusyAgentMayAnswerLate() throws IOException {
+        agentBusyUntil = Duration.ofMillis(1500);
+        host.at(0, "renew ip 1000", WILL, ALIVE);
+        host.at(1500, DOWN);
+        host.at(3000, "4 nowill");
+
+        assertThat(runUntil(5000)).isEqualTo(0);
+
+        assertThat(host.transcript).endsWith("1000: released ip", "1500: 3 ok", "3000: 4 ok");
+    }
+
+    @Test
+    void anAgentThatStaysBusyCountsAsHungInTheEnd() throws IOException {
+        agentBusyUntil = Duration.ofDays(1);
+        host.at(0, "renew ip 1000", WILL, ALIVE);
+
+        assertThat(runUntil(20_000)).isEqualTo(0);
+
+        assertThat(host.transcript).contains("1000: released ip", "11030: sends will");
     }
 
     @Test
