@@ -2,11 +2,13 @@ package flip.agent.net;
 
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
+import java.security.spec.AlgorithmParameterSpec;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import javax.crypto.Mac;
+import javax.crypto.KDF;
 import javax.crypto.SecretKey;
+import javax.crypto.spec.HKDFParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
@@ -17,12 +19,13 @@ public final class KeyRing {
     /** Most keys. A change needs two. Each key costs time to try. */
     public static final int MAX_KEYS = 8;
 
-    private static final String HMAC = "HmacSHA256";
+    private static final String HKDF = "HKDF-SHA256";
     private static final byte[] EXTRACT_SALT = ascii("flip sealing 1");
     private static final byte[] FINGERPRINT = ascii("flip key fingerprint");
     private static final byte[] DATAGRAM_KEY = ascii("flip datagram key");
     private static final byte[] ID = ascii("flip key id");
     private static final int ID_BYTES = 4;
+    private static final int KEY_BYTES = 32;
 
     private final List<Key> keys;
 
@@ -50,7 +53,7 @@ public final class KeyRing {
 
     /** Short name of a secret, for people and for the agreed document. */
     public static String id(String secret) {
-        return HexFormat.of().formatHex(expand(Key.of(secret).pseudoRandomKey, ID), 0, ID_BYTES);
+        return HexFormat.of().formatHex(derive(extraction(secret).thenExpand(ID, ID_BYTES)));
     }
 
     Key sealing() {
@@ -62,26 +65,16 @@ public final class KeyRing {
         return keys;
     }
 
-    /** Extracts a key from a secret, as HKDF with SHA-256 does (RFC 5869 §2.2). */
-    static byte[] extract(byte[] salt, byte[] secret) {
-        return hmac(salt).doFinal(secret);
+    private static HKDFParameterSpec.Builder extraction(String secret) {
+        return HKDFParameterSpec.ofExtract().addSalt(EXTRACT_SALT).addIKM(secret.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Derives a key of 32 bytes for one purpose: the first block of HKDF (RFC 5869 §2.3). */
-    static byte[] expand(byte[] key, byte[] purpose) {
-        Mac hmac = hmac(key);
-        hmac.update(purpose);
-        hmac.update((byte) 1);
-        return hmac.doFinal();
-    }
-
-    private static Mac hmac(byte[] key) {
+    /** Runs HKDF (RFC 5869). A {@link KDF} is not thread-safe, so each call has its own. */
+    private static byte[] derive(AlgorithmParameterSpec derivation) {
         try {
-            Mac hmac = Mac.getInstance(HMAC);
-            hmac.init(new SecretKeySpec(key, HMAC));
-            return hmac;
+            return KDF.getInstance(HKDF).deriveData(derivation);
         } catch (GeneralSecurityException e) {
-            throw new AssertionError("every Java platform has " + HMAC, e);
+            throw new AssertionError("the JDK has " + HKDF, e);
         }
     }
 
@@ -100,8 +93,8 @@ public final class KeyRing {
         }
 
         private static Key of(String secret) {
-            byte[] key = extract(EXTRACT_SALT, secret.getBytes(StandardCharsets.UTF_8));
-            return new Key(key, expand(key, FINGERPRINT)[0]);
+            HKDFParameterSpec.Builder extraction = extraction(secret);
+            return new Key(derive(extraction.extractOnly()), derive(extraction.thenExpand(FINGERPRINT, 1))[0]);
         }
 
         byte fingerprint() {
@@ -110,7 +103,12 @@ public final class KeyRing {
 
         /** Derives the key of the sending process that drew this salt. */
         SecretKey subKey(byte[] salt) {
-            return new SecretKeySpec(expand(extract(salt, pseudoRandomKey), DATAGRAM_KEY), "AES");
+            return new SecretKeySpec(
+                    derive(HKDFParameterSpec.ofExtract()
+                            .addSalt(salt)
+                            .addIKM(pseudoRandomKey)
+                            .thenExpand(DATAGRAM_KEY, KEY_BYTES)),
+                    "AES");
         }
     }
 }
