@@ -85,8 +85,8 @@ class PackageDependenciesTest {
             alert       -> hooks api config disk telemetry
             witness     -> hooks api config net kernel helper.net
             health      -> hooks driver script process helper.https
-            telemetry   -> api config
-            election    -> api config disk telemetry
+            telemetry   -> api config kernel
+            election    -> api config disk kernel telemetry
             runtime     -> election witness helper.jobs helper.scripts unit
             runtime     -> host api config disk driver dump health hooks net plugins script telemetry
             metrics     -> api net
@@ -157,7 +157,7 @@ class PackageDependenciesTest {
                 .toList();
         List.copyOf(allowed.predecessors("flip.agent.config")).forEach(name -> allow(name, offered));
         allow("flip.agent", core);
-        allow("flip.agent", List.of("flip.agent.os"));
+        allow("flip.agent", List.of("flip.agent.os", "flip.agent.kernel"));
         allow("flip.agent.cli", List.of("flip.agent"));
         allow("flip.agent.cli.elect", List.of("flip.client"));
         allow("flip.agent", List.of("flip.plugin"));

@@ -2,7 +2,7 @@ package flip.agent.election;
 
 import com.google.common.base.Suppliers;
 import com.google.common.collect.Comparators;
-import flip.agent.os.PeerProcesses;
+import flip.agent.kernel.PeerProcesses;
 import flip.agent.os.ProcFs;
 import flip.agent.os.Threads;
 import flip.membership.protocol.Moment;

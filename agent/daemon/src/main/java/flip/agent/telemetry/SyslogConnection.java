@@ -2,8 +2,8 @@ package flip.agent.telemetry;
 
 import com.google.common.primitives.Bytes;
 import flip.agent.config.value.LogSettings;
+import flip.agent.kernel.UnixDatagramSocket;
 import flip.agent.os.HostNameResolver;
-import flip.agent.os.UnixDatagramSocket;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package flip.agent.telemetry;
 
 import flip.agent.api.Problem;
 import flip.agent.config.value.LogSettings;
-import flip.agent.os.UnixDatagramSocket;
+import flip.agent.kernel.UnixDatagramSocket;
 import flip.systems.diagnosis.ProblemCode;
 import java.io.IOException;
 import java.io.InterruptedIOException;

@@ -28,6 +28,7 @@ public final class ErrnoException extends IOException {
     public static final int EPIPE = 32;
     public static final int ELOOP = 40;
     public static final int EMSGSIZE = 90;
+    public static final int EPROTOTYPE = 91;
     public static final int EPROTONOSUPPORT = 93;
     public static final int EOPNOTSUPP = 95;
     public static final int EAFNOSUPPORT = 97;
@@ -37,6 +38,7 @@ public final class ErrnoException extends IOException {
     public static final int ENETUNREACH = 101;
     public static final int ENOBUFS = 105;
     public static final int ETIMEDOUT = 110;
+    public static final int ECONNREFUSED = 111;
     public static final int EHOSTUNREACH = 113;
 
     private static final long serialVersionUID = 1;
@@ -84,6 +86,7 @@ public final class ErrnoException extends IOException {
             case EPIPE -> "Broken pipe";
             case ELOOP -> "Too many levels of symbolic links";
             case EMSGSIZE -> "Message too long";
+            case EPROTOTYPE -> "Protocol wrong type for socket";
             case EPROTONOSUPPORT -> "Protocol not supported";
             case EOPNOTSUPP -> "Operation not supported";
             case EAFNOSUPPORT -> "Address family not supported by protocol";
@@ -93,6 +96,7 @@ public final class ErrnoException extends IOException {
             case ENETUNREACH -> "Network is unreachable";
             case ENOBUFS -> "No buffer space available";
             case ETIMEDOUT -> "Connection timed out";
+            case ECONNREFUSED -> "Connection refused";
             case EHOSTUNREACH -> "No route to host";
             default -> "error " + errno;
         };

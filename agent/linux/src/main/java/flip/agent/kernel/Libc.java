@@ -17,11 +17,23 @@ final class Libc {
 
     private Libc() {}
 
+    /** Returns the result of a function that sets {@code errno}, unless that result stands for a failure. */
+    static int check(String operation, int result) throws ErrnoException {
+        if (result < 0) {
+            throw new ErrnoException(operation, Native.getLastError());
+        }
+        return result;
+    }
+
     static native int clock_gettime(int clock, byte[] time);
 
     static native int socket(int domain, int type, int protocol);
 
     static native int bind(int fd, byte[] address, int length);
+
+    static native int connect(int fd, byte[] address, int length);
+
+    static native int getsockopt(int fd, int level, int name, int[] value, int[] length);
 
     static native int setsockopt(int fd, int level, int name, byte[] value, int length);
 
@@ -56,6 +68,8 @@ final class Libc {
     static native int waitpid(int pid, int[] status, int options);
 
     static native int kill(int pid, int signal);
+
+    static native int syscall(NativeLong number, NativeLong first, NativeLong second);
 
     static native int prctl(int option, NativeLong value);
 

@@ -4,6 +4,7 @@ import static flip.agent.kernel.ErrnoException.EAGAIN;
 import static flip.agent.kernel.ErrnoException.EINTR;
 import static flip.agent.kernel.ErrnoException.EMFILE;
 import static flip.agent.kernel.ErrnoException.ESRCH;
+import static flip.agent.kernel.Libc.check;
 
 import com.sun.jna.Memory;
 import com.sun.jna.Native;
@@ -364,13 +365,6 @@ public final class NativeKernel implements Kernel {
 
     private static boolean failedWith(int errno, int result) {
         return result < 0 && Native.getLastError() == errno;
-    }
-
-    private static int check(String operation, int result) throws ErrnoException {
-        if (result < 0) {
-            throw new ErrnoException(operation, Native.getLastError());
-        }
-        return result;
     }
 
     /** For the functions that return their error number. */

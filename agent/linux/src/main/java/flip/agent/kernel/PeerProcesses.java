@@ -1,8 +1,5 @@
-package flip.agent.os;
+package flip.agent.kernel;
 
-import com.sun.jna.LastErrorException;
-import com.sun.jna.Library;
-import com.sun.jna.Native;
 import com.sun.jna.NativeLong;
 import com.sun.jna.Platform;
 import java.io.IOException;
@@ -23,19 +20,7 @@ public final class PeerProcesses {
     /** Since Linux 5.3. Older C libraries have no function for it. */
     private static final NativeLong SYS_PIDFD_OPEN = new NativeLong(434);
 
-    private static final int ESRCH = 3;
     private static final short POLLIN = 1;
-
-    /** Functions of the C library. */
-    interface Libc extends Library {
-        void getsockopt(int socket, int level, int name, int[] value, int[] length) throws LastErrorException;
-
-        int syscall(NativeLong number, Object... arguments) throws LastErrorException;
-
-        int poll(byte[] descriptors, NativeLong count, int timeoutMillis) throws LastErrorException;
-
-        void close(int descriptor);
-    }
 
     /**
      * The process that has connected.
@@ -44,21 +29,20 @@ public final class PeerProcesses {
      */
     public record Credentials(int pid, long uid) {}
 
-    private final Libc libc;
     private final Method descriptorOf;
 
-    private PeerProcesses(Libc libc, Method descriptorOf) {
-        this.libc = libc;
+    private PeerProcesses(Method descriptorOf) {
+
         this.descriptorOf = descriptorOf;
     }
 
     /** Loads JNA, which may write to the disk. */
     public static PeerProcesses load() throws IOException {
-        JnaLoader.load();
+        NativeKernel.load();
         try {
             // The manifest of the jar exports this package.
             Method descriptorOf = Class.forName("sun.nio.ch.SelChImpl").getMethod("getFDVal");
-            return new PeerProcesses(Native.load("c", Libc.class), descriptorOf);
+            return new PeerProcesses(descriptorOf);
         } catch (ReflectiveOperationException e) {
             throw new IOException("this Java does not give the descriptor of a socket: " + e, e);
         }
@@ -69,8 +53,9 @@ public final class PeerProcesses {
         int[] ucred = new int[UCRED_BYTES / Integer.BYTES];
         int[] length = {UCRED_BYTES};
         try {
-            libc.getsockopt((Integer) descriptorOf.invoke(connection), SOL_SOCKET, SO_PEERCRED, ucred, length);
-        } catch (ReflectiveOperationException | LastErrorException e) {
+            int descriptor = (Integer) descriptorOf.invoke(connection);
+            Libc.check("getsockopt", Libc.getsockopt(descriptor, SOL_SOCKET, SO_PEERCRED, ucred, length));
+        } catch (ReflectiveOperationException | ErrnoException e) {
             throw new IOException("cannot read SO_PEERCRED: " + e.getMessage(), e);
         }
         if (length[0] != UCRED_BYTES) {
@@ -91,21 +76,19 @@ public final class PeerProcesses {
     public boolean hasExited(int pid) throws IOException {
         int pidfd;
         try {
-            pidfd = libc.syscall(SYS_PIDFD_OPEN, new NativeLong(pid), new NativeLong(0));
-        } catch (LastErrorException e) {
-            if (e.getErrorCode() == ESRCH) {
+            pidfd = Libc.check("pidfd_open", Libc.syscall(SYS_PIDFD_OPEN, new NativeLong(pid), new NativeLong(0)));
+        } catch (ErrnoException e) {
+            if (e.errno() == ErrnoException.ESRCH) {
                 return true;
             }
-            throw new IOException("pidfd_open: " + e.getMessage(), e);
+            throw e;
         }
         try {
             ByteBuffer pollfd = ByteBuffer.allocate(Long.BYTES).order(ByteOrder.nativeOrder());
-            libc.poll(pollfd.putInt(pidfd).putShort(POLLIN).array(), new NativeLong(1), 0);
+            Libc.check("poll", Libc.poll(pollfd.putInt(pidfd).putShort(POLLIN).array(), new NativeLong(1), 0));
             return (pollfd.getShort() & POLLIN) != 0;
-        } catch (LastErrorException e) {
-            throw new IOException("poll: " + e.getMessage(), e);
         } finally {
-            libc.close(pidfd);
+            Libc.close(pidfd);
         }
     }
 }

@@ -1,10 +1,13 @@
-package flip.agent.os;
+package flip.agent.kernel;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.jna.NativeLibrary;
+import com.sun.security.auth.module.UnixSystem;
+import flip.agent.os.JnaLoader;
+import flip.agent.os.ProcFs;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -43,7 +46,7 @@ class PeerProcessesTest {
             try (SocketChannel accepted = server.accept()) {
                 assertThat(processes.credentials(accepted))
                         .isEqualTo(new PeerProcesses.Credentials(
-                                (int) ProcessHandle.current().pid(), Long.parseLong(ProcFs.ownStatus("Uid"))));
+                                (int) ProcessHandle.current().pid(), new UnixSystem().getUid()));
             }
         }
     }
