@@ -19,9 +19,6 @@ public record Order(Kind kind, String server, String system, String group, Metad
     /** Most orders in one document. */
     public static final int MAX_ORDERS = 256;
 
-    /** The {@link flip.membership.protocol.AgentVersion#level} from which agents know {@link Kind#DISABLE}. */
-    public static final long DISABLE_LEVEL = 2;
-
     /** Kind of an order. */
     public enum Kind {
         /** The server holds nothing, and still votes. */
@@ -46,7 +43,7 @@ public record Order(Kind kind, String server, String system, String group, Metad
         DRILL,
         /** The server's turn to reboot. It is a drain that is ignored if no other server works. */
         REBOOT,
-        /** No server holds the group, and that is no outage. Agents before {@link #DISABLE_LEVEL} cannot read it. */
+        /** No server holds the group, and that is no outage. */
         DISABLE
     }
 

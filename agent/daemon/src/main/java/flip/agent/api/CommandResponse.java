@@ -9,7 +9,6 @@ import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.Move;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -47,11 +46,6 @@ public record CommandResponse(
 
     /** Everything is as the command wants it already. */
     public static final String UNCHANGED = "unchanged";
-
-    /** After an upgrade of the package, a command talks to the old agent, whose answer has no {@code unserved}. */
-    public CommandResponse {
-        unserved = Objects.requireNonNullElse(unserved, List.of());
-    }
 
     /** Answer of a command that changes nothing in the agreed document. */
     public static CommandResponse ofMessage(String outcome, long revision, String message) {

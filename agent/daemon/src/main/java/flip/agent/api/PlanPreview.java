@@ -11,7 +11,6 @@ import flip.systems.forecast.Forecast;
 import flip.systems.forecast.Forecaster;
 import flip.systems.forecast.Votes;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -23,14 +22,13 @@ import org.jspecify.annotations.Nullable;
  * Answer to {@code GET /v1/plan}: the {@link Forecast} for some servers that fail, and others that come back.
  *
  * @param served whether everything would be served
- * @param quorum null in the answer of an agent before 2.0, which has only the last three members
  * @param systems the servers that would hold each datum, by system and datum
  * @param follows path of each system that follows a leader; null if there is none
  * @param roles systems that have a role check; null if there is none
  */
 public record PlanPreview(
         boolean served,
-        @Nullable Quorum quorum,
+        Quorum quorum,
         boolean paused,
         List<Unserved> unserved,
         List<CommandResponse.Moved> moves,
@@ -39,11 +37,6 @@ public record PlanPreview(
         @Nullable List<String> roles) {
     private static final Gson GSON =
             new GsonBuilder().disableHtmlEscaping().setPrettyPrinting().create();
-
-    public PlanPreview {
-        unserved = Objects.requireNonNullElse(unserved, List.of());
-        moves = Objects.requireNonNullElse(moves, List.of());
-    }
 
     /**
      * The votes that would be left, and those that a failover needs.

@@ -100,18 +100,13 @@ public final class PlanCommand implements Callable<Integer> {
     public Integer call() throws CliException {
         PlanPreview plan = config.isPresent() ? forecast(clusterSpec(config.get())) : fetch();
         PlanPreview.Quorum quorum = plan.quorum();
-        if (quorum == null) {
-            warn("warning: this agent is too old to say what would be served: restart it to finish the upgrade");
-        } else if (quorum.isLost()) {
+        if (quorum.isLost()) {
             warn("warning: there would be no quorum (" + quorum.detail() + "), so nothing would fail over");
         } else if (plan.paused()) {
             warn("warning: flip is paused, so nothing fails over until `flip resume`");
         }
         if (config.isEmpty() && !down.isEmpty()) {
-            warnOfLeaders(
-                    quorum != null && quorum.isLost()
-                            ? client.status().servers().keySet()
-                            : down);
+            warnOfLeaders(quorum.isLost() ? client.status().servers().keySet() : down);
         }
         PrintWriter out = spec.commandLine().getOut();
         if (json) {

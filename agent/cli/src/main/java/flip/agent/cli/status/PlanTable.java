@@ -23,8 +23,7 @@ record PlanTable(TextColors colors, int columns) {
     List<String> lines(PlanPreview plan, boolean listsAll) {
         ShareTable shares = new ShareTable(Maps.transformValues(plan.systems(), Map::values));
         List<String> lines = new ArrayList<>();
-        // An older agent does not say what would be served, so its answer cannot be shortened.
-        if (listsAll || !shares.isTooLongToList() || plan.quorum() == null) {
+        if (listsAll || !shares.isTooLongToList()) {
             lines.addAll(table(plan, it -> true).lines(colors, columns));
         } else {
             Set<DatumName> unserved = unserved(plan);
@@ -61,9 +60,7 @@ record PlanTable(TextColors colors, int columns) {
                 .forEach((system, data) -> Maps.filterValues(data, List::isEmpty)
                         .keySet()
                         .forEach(it -> ownerless.add(new DatumName(system, it))));
-        return plan.quorum() == null
-                ? Set.of()
-                : Sets.difference(ownerless, unserved(plan)).immutableCopy();
+        return Sets.difference(ownerless, unserved(plan)).immutableCopy();
     }
 
     private void add(List<String> lines, Table table) {

@@ -99,26 +99,13 @@ public final class StatusCommand implements Callable<Integer> {
         if (json) {
             return answer.body();
         }
-        requireSupported(report);
+
         StatusTable table = new StatusTable(textColors, Terminal.columns());
         List<String> lines = new ArrayList<>(table.lines(report, all));
         if (details) {
             lines.addAll(table.details(report));
         }
         return String.join("\n", lines) + "\n";
-    }
-
-    /**
-     * An agent of 1.0.0 may still run after its files were replaced, and its status lacks a member that the table
-     * needs.
-     */
-    static void requireSupported(StatusReport report) throws CliException {
-        if (report.systems().values().stream()
-                .flatMap(it -> it.data().values().stream())
-                .anyMatch(it -> it.lingering() == null)) {
-            throw new CliException(
-                    ExitCode.NO_AGENT, "the running agent is older than 1.1.0, so use the commands of its own version");
-        }
     }
 
     private String renderElections(TextColors textColors) throws CliException {

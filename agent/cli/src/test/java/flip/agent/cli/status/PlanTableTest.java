@@ -57,15 +57,6 @@ class PlanTableTest {
                 .contains("all but 1 disabled would be served");
     }
 
-    /** Such an agent does not say what would be served. */
-    @Test
-    void theAnswerOfAnOlderAgentIsListedInFull() {
-        PlanPreview now = PlanPreview.of(forecaster(), List.of("a"), List.of());
-        PlanPreview old = new PlanPreview(false, null, false, List.of(), List.of(), now.systems(), null, null);
-
-        assertThat(shown(old, false)).containsPattern("lone +only +no owner").doesNotContain("served", "disabled");
-    }
-
     @Test
     void allAreListedOnRequest() {
         assertThat(shown("a", true).lines())

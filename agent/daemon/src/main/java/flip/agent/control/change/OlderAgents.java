@@ -13,15 +13,15 @@ import java.util.Map;
  * Keeps a new feature out of the agreed document until all servers can read it. An older agent would release everything
  * that it holds, and one that is away now could not join again.
  */
-public final class OlderAgents {
+final class OlderAgents {
     private OlderAgents() {}
 
     /**
      * Refuses a change unless this agent has heard each of the other servers announce the protocol level.
      *
-     * @param condition completes "could not join", such as "while anything is disabled"
+     * @param condition completes "could not join", such as "with an authoritative role check"
      */
-    public static void requireNone(
+    static void requireNone(
             Collection<ServerId> servers,
             ServerId self,
             Map<ServerId, AgentVersion> versions,

@@ -108,7 +108,7 @@ public final class CommandExecutor {
             case AdminCommand.Move it -> MoveCommands.move(run, it);
             case AdminCommand.Failback it -> MoveCommands.failback(run, it);
             case AdminCommand.Drill it -> MoveCommands.drill(run, it);
-            case AdminCommand.Disable it -> DisableCommands.disable(run, it, cluster);
+            case AdminCommand.Disable it -> DisableCommands.disable(run, it);
             case AdminCommand.Enable it -> run.run(draft -> DisableCommands.enable(draft, it));
             case AdminCommand.Pause it -> run.run(draft -> PauseCommands.pause(draft, it));
             case AdminCommand.Resume _ -> PauseCommands.resume(run);

@@ -7,9 +7,7 @@ import flip.agent.api.AdminCommand.Disable;
 import flip.agent.api.AdminCommand.Enable;
 import flip.agent.api.CommandResponse;
 import flip.agent.api.Selection;
-import flip.agent.control.change.OlderAgents;
 import flip.agent.control.change.PlannedChange;
-import flip.agent.runtime.ClusterAccess;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.Order;
 import flip.systems.command.Handover;
@@ -21,17 +19,11 @@ import java.util.stream.Stream;
 final class DisableCommands {
     private DisableCommands() {}
 
-    static CommandResponse disable(Execution execution, Disable command, ClusterAccess cluster) {
+    static CommandResponse disable(Execution execution, Disable command) {
         return execution.run(new CommandHandler() {
             @Override
             public PlannedChange plan(CommandDraft draft) {
                 List<Selection> all = draft.selectAll(command.system(), command.datum());
-                OlderAgents.requireNone(
-                        draft.before().configuration().roster().ids(),
-                        execution.self(),
-                        cluster.versions(),
-                        Order.DISABLE_LEVEL,
-                        "while anything is disabled");
                 Order.Metadata note = draft.metadata(command.duration(), command.reason());
                 List<Order> orders = all.stream()
                         .map(it -> Order.disable(it.systemName(), it.group(), note))

@@ -272,27 +272,8 @@ class OrdersTest {
     }
 
     @Test
-    void nothingIsDisabledWhileAnOlderAgentRuns() {
-        cluster.versions.put(new ServerId("c"), new AgentVersion(1, "1.1.0"));
-
-        assertThat(catchThrowable(() -> cluster.order("'command': 'disable', 'datum': '1'")))
-                .hasMessageContaining("c is on an older version of flip");
-        assertThat(orders()).isEmpty();
-    }
-
-    /** If that server returned with version 1.1.0, it could not read the document, and so could not join. */
-    @Test
-    void nothingIsDisabledWhileTheVersionOfAServerIsUnknown() {
+    void aServerThatHasBeenDeadSinceTheStartDoesNotPreventADisable() {
         cluster.versions.put(new ServerId("c"), AgentVersion.UNKNOWN);
-
-        assertThat(catchThrowable(() -> cluster.order("'command': 'disable', 'datum': '1'")))
-                .hasMessageContaining("has not heard from c");
-        assertThat(orders()).isEmpty();
-    }
-
-    @Test
-    void theVersionOfARemovedServerDoesNotPreventADisable() {
-        cluster.versions.put(new ServerId("gone"), new AgentVersion(1, "1.1.0"));
 
         assertThat(cluster.order("'command': 'disable', 'datum': '1'").complete())
                 .isTrue();
