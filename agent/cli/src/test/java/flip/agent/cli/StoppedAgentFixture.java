@@ -121,6 +121,15 @@ final class StoppedAgentFixture {
                     text.replace("lo0", one).replace("\"192.168.0.1\"", "\"192.168.0.1\",\"192.168.0.9\""),
                     ImmutableSortedMap.of("ip", ImmutableSortedSet.copyOf(addresses))));
         }
+        store(server, text, parts.build());
+    }
+
+    /** Writes a state file in which the cluster's part of a file is the active configuration. */
+    void activate(Path file) throws IOException {
+        store("flip1", Document.filePart(agreed(file)), ImmutableList.of());
+    }
+
+    private void store(String server, String text, ImmutableList<PossibleHoldings.Part> parts) throws IOException {
         PersistentState persistentState = new PersistentState(
                 IDENTITY,
                 1,
@@ -131,7 +140,7 @@ final class StoppedAgentFixture {
                 View.NONE,
                 text,
                 "",
-                new PossibleHoldings(false, parts.build()),
+                new PossibleHoldings(false, parts),
                 RecoveryOrder.NONE,
                 WitnessState.INITIAL);
         try (StateFile file = StateFile.open(data())) {

@@ -1,8 +1,8 @@
 package flip.agent.runtime;
 
 import com.google.common.collect.Streams;
+import flip.agent.config.host.HostFault;
 import flip.agent.config.host.HostSubnets;
-import flip.agent.config.host.HostSubnets.Mismatch;
 import flip.agent.config.host.UnitRequirements;
 import flip.agent.config.value.Settings;
 import flip.agent.driver.DriverRegistry;
@@ -70,9 +70,9 @@ public record NodeServices(
                 ? keys.unsafeForNewCluster().stream().toList()
                 : settings.unsafe();
         Stream<String> misplaced = HostSubnets.mismatches(settings.clusterSpec(), settings.self()).stream()
-                .filter(Mismatch::isMisplaced)
+                .filter(HostFault::isError)
                 .limit(1)
-                .map(Mismatch::sentence);
+                .map(HostFault::sentence);
         return new FormationCheck(
                 Streams.concat(unsafe.stream(), witnessFaults.stream(), misplaced)
                         .toList(),

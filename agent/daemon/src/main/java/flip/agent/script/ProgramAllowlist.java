@@ -8,7 +8,6 @@ import flip.agent.config.AgreedSpecReader;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
-import flip.agent.config.host.WrappedProgram;
 import flip.agent.config.value.ScriptsDirs;
 import flip.agent.config.value.Settings;
 import flip.agent.disk.DataDirException;
@@ -348,19 +347,6 @@ public final class ProgramAllowlist {
                         + path
                         + ", which is not listed in \"programs\" on this host. It is still allowed to run")
                 .toList();
-    }
-
-    /** Tells why programs of the checks, job and hooks of a system cannot be started here. */
-    public static List<String> missing(SystemSpec spec, ScriptsDirs dirs, ServerId self) {
-        ScriptResolver folders = new ScriptResolver(dirs.folders(), dirs::trusts);
-        List<String> reasons = new ArrayList<>();
-        for (Program program : spec.supervision().programs()) {
-            if (folders.find(program.name()) instanceof ScriptResolver.Found.Missing nothing) {
-                reasons.add(nothing.reason());
-            }
-            WrappedProgram.whyNotStartable(program.words(), Optional.of(self)).ifPresent(reasons::add);
-        }
-        return reasons;
     }
 
     /** The folders of {@link #folders}, which stay the same until a restart. */

@@ -58,6 +58,11 @@ public final class ScriptResolver {
         /** No script. The reason is one sentence: what, where, what to do. */
         record Missing(String reason) implements Found {}
 
+        /** Returns the reason why there is no script; empty if there is one. */
+        default Optional<String> whyMissing() {
+            return this instanceof Missing missing ? Optional.of(missing.reason()) : Optional.empty();
+        }
+
         /** Returns whether this is a script that comes with flip, and not a user's script of the same name. */
         default boolean isShipped() {
             try {

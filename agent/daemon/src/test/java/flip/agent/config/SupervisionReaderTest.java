@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.collect.ImmutableList;
-import flip.agent.config.host.HostRequirements;
+import flip.agent.config.host.FileOnHost;
 import flip.agent.config.json.Problem;
 import flip.agent.config.value.Settings;
 import flip.agent.hooks.ProgramRunner;
@@ -235,19 +235,18 @@ class SupervisionReaderTest {
 
     @Test
     @EnabledIfSystemProperty(named = "user.name", matches = "root")
-    void anUnknownUserIsAnErrorAndOneWhoCanReadTheKeyAWarning(@TempDir Path folder) throws IOException {
+    void aUserWhoCanReadTheKeyGetsAWarning(@TempDir Path folder) throws IOException {
         Path path = Files.writeString(
                 folder.resolve("flip.json"),
                 file("'user': 'nobody', 'health': [{'command': 'a', 'user': 'flip-unknown'}]"));
         Settings settings =
                 ((ReadResult.Accepted) ConfigurationFile.read(path, new LocalIdSource.Named("a"), false)).settings();
-        assertThat(HostRequirements.ofUsers(path, settings)).singleElement().matches(Problem::isError);
+        assertThat(new FileOnHost(path, settings).accessWarnings()).isEmpty();
 
         Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-r--r--"));
 
-        assertThat(HostRequirements.ofUsers(path, settings))
-                .filteredOn(it -> !it.isError())
+        assertThat(new FileOnHost(path, settings).accessWarnings())
                 .extracting(Problem::what)
                 .containsExactly("user nobody can read the cluster key in " + path);
     }

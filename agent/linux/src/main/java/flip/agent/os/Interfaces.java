@@ -89,6 +89,16 @@ public final class Interfaces {
                 .findFirst();
     }
 
+    /** Returns the names of all interfaces, sorted. */
+    public static List<String> names() {
+        return ProcFs.text(Path.of("/proc/self/net/dev"))
+                .lines()
+                .filter(line -> line.indexOf(':') > 0)
+                .map(line -> line.substring(0, line.indexOf(':')).strip())
+                .sorted()
+                .toList();
+    }
+
     /** Returns the VRF that an interface belongs to; empty if there is none, or no way to tell. */
     public static Optional<String> vrfOf(String primary) {
         if (NO_NAME.matcher(primary).matches()) {

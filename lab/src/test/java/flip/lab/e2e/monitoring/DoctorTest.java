@@ -97,7 +97,7 @@ class DoctorTest {
                 .filteredOn(line -> line.startsWith("fail"))
                 .singleElement()
                 .asString()
-                .contains("interface eth9", "this host has only eth0, lo", "correct `interface`");
+                .contains("interface eth9", "has only eth0, lo", "correct `interface`");
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flip.lab.e2e.ClusterFile;
 import flip.lab.e2e.Daemon;
 import flip.lab.e2e.Netns;
+import flip.lab.e2e.Repository;
 import flip.lab.e2e.fixture.ClusterExtension;
 import flip.lab.e2e.fixture.NeedsNamespaces;
 import java.util.regex.Pattern;
@@ -36,7 +37,7 @@ class WrongSubnetTest {
     }
 
     @Test
-    void doctorNamesBothAndNoClusterFormsWithTheMisplacedOne() {
+    void doctorAndValidateNameBothAndNoClusterFormsWithTheMisplacedOne() {
         ClusterFile file = serverWithTwoInterfaces();
         file.system(ClusterFile.SYSTEM).getAsJsonArray("data").add(OF_ETH1);
         file.system(ClusterFile.SYSTEM).getAsJsonArray("data").add(ROUTED);
@@ -45,6 +46,12 @@ class WrongSubnetTest {
         assertThat(doctor.awaitEnd(TIMEOUT)).isTrue();
         assertThat(String.join(" ", doctor.lines()))
                 .containsIgnoringWhitespaces("fail address " + MISPLACED, "warn address " + IN_NONE);
+
+        String validate = "%s validate %s 2>&1 || echo refused"
+                .formatted(Repository.launcher(), fixture.agents().folder().resolve("flip.json"));
+        assertThat(fixture.host("flip").namespace().run("sh", "-c", validate))
+                .containsIgnoringWhitespaces(MISPLACED, IN_NONE)
+                .endsWith("refused\n");
 
         fixture.agents().start("flip");
         fixture.awaitLogLine(Pattern.compile(".*refusing to form a new cluster.*" + MISPLACED + ".*"), "flip");

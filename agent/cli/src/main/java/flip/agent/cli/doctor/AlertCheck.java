@@ -30,8 +30,8 @@ final class AlertCheck {
         String name = settings.alert().name();
         ScriptResolver folders = new ScriptResolver(settings.scriptsDirs().folders(), settings.scriptsDirs()::trusts);
         ScriptResolver.Found found = folders.find(name);
-        if (found instanceof ScriptResolver.Found.Missing nothing) {
-            return List.of(Finding.fail(CHECK, nothing.reason(), ""));
+        if (found instanceof ScriptResolver.Found.Missing) {
+            return List.of(); // FaultCheck reports that.
         }
         if (!sendsTest) {
             // Only flip's own scripts are known to offer a dry run. Any other program would send a real alert.

@@ -145,8 +145,9 @@ public final class DoctorCommand implements Callable<Integer> {
         }
         findings.addAll(
                 OtherInterfacesCheck.findings(WatchedAddresses.all(settings.clusterSpec(), settings.self()), agent));
-        findings.addAll(SubnetCheck.findings(settings, agent));
-        findings.addAll(JobsCheck.findings(systems, agent));
+        List<Finding> faults = new FaultCheck(settings).findings();
+        findings.addAll(faults);
+        findings.addAll(JobsCheck.findings(systems, agent, faults));
         findings.addAll(new SystemsCheck(systems, settings, agent).findings());
         findings.addAll(KernelCheck.findings(systems, settings.self()));
         if (agent.isEmpty()) { // A running agent finds address conflicts and failing checks by itself.

@@ -1,7 +1,5 @@
 package flip.agent.cli.doctor;
 
-import static java.util.stream.Collectors.joining;
-
 import flip.agent.config.value.WatchedAddresses;
 import flip.agent.os.Interfaces;
 import flip.agent.os.ShellQuoting;
@@ -10,7 +8,6 @@ import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -49,10 +46,7 @@ final class InterfaceCheck {
         String check = "interface " + name;
         Optional<String> primaryName = Interfaces.primaryName(name);
         if (primaryName.isEmpty()) {
-            return List.of(Finding.fail(
-                    check,
-                    "system %s needs it, but this host has only %s".formatted(system.name(), devices()),
-                    "correct `interface`, or set it for this server alone in the server's `config`"));
+            return List.of(); // FaultCheck reports that, unless a script of the user may make the interface.
         }
         List<Finding> findings = new ArrayList<>();
         if (!Interfaces.hasCarrier(primaryName.get())) {
@@ -79,13 +73,5 @@ final class InterfaceCheck {
         return Optional.ofNullable(NetworkInterface.getByName(primaryName)).stream()
                 .flatMap(NetworkInterface::inetAddresses)
                 .anyMatch(address -> address instanceof Inet4Address && !moving.contains(address));
-    }
-
-    private static String devices() {
-        return HostCheck.lines(Path.of("/proc/self/net/dev")).stream()
-                .filter(line -> line.indexOf(':') > 0)
-                .map(line -> line.substring(0, line.indexOf(':')).strip())
-                .sorted()
-                .collect(joining(", "));
     }
 }

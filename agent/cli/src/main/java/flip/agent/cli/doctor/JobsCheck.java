@@ -1,7 +1,6 @@
 package flip.agent.cli.doctor;
 
 import flip.agent.api.StatusReport;
-import flip.agent.config.host.UnitRequirements;
 import flip.agent.process.Cgroup;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
@@ -16,19 +15,14 @@ import java.util.stream.Stream;
 final class JobsCheck {
     private JobsCheck() {}
 
-    static List<Finding> findings(List<SystemSpec> systems, Optional<StatusReport> agent) {
-        return Stream.concat(
-                        cgroups(systems, agent).stream(),
-                        systems.stream().filter(it -> it.unit().isPresent()).map(JobsCheck::unit))
-                .toList();
-    }
-
-    private static Finding unit(SystemSpec system) {
-        String check = "unit of " + system.name();
-        return UnitRequirements.faultOfUnits(system)
-                .map(fault -> Finding.fail(check, fault, ""))
-                .orElseGet(() ->
-                        Finding.ok(check, "is " + system.unit().orElseThrow() + ", which flip can start and stop"));
+    /** Says of each unit that it is fine, unless it is among the faults. */
+    static List<Finding> findings(List<SystemSpec> systems, Optional<StatusReport> agent, List<Finding> faults) {
+        Stream<Finding> units = systems.stream()
+                .flatMap(system -> system.unit().stream()
+                        .map(it ->
+                                Finding.ok("unit of " + system.name(), "is " + it + ", which flip can start and stop")))
+                .filter(unit -> faults.stream().noneMatch(it -> it.check().equals(unit.check())));
+        return Stream.concat(cgroups(systems, agent).stream(), units).toList();
     }
 
     private static List<Finding> cgroups(List<SystemSpec> systems, Optional<StatusReport> agent) {

@@ -4,16 +4,13 @@ import flip.agent.api.StatusReport;
 import flip.agent.api.StatusReport.DriverReport;
 import flip.agent.config.AgreedSpecReader;
 import flip.agent.config.guarantees.Guarantees;
-import flip.agent.config.host.HostAddress;
 import flip.agent.config.json.Durations;
 import flip.agent.config.json.SecretMask;
-import flip.agent.config.value.ScriptsDirs;
 import flip.agent.config.value.Settings;
 import flip.agent.config.value.WatchedAddresses;
 import flip.agent.script.ProgramAllowlist;
 import flip.agent.script.ScriptResolver;
 import flip.agent.script.ScriptResolver.Found;
-import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Step;
@@ -21,16 +18,12 @@ import flip.systems.catalog.SystemSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 
 /** Checks the scripts or driver of each system, its guard, and what remains when the agent is killed. */
 final class SystemsCheck {
     private final List<SystemSpec> systems;
     private final ScriptResolver folders;
     private final List<String> unlisted;
-    private final ScriptsDirs dirs;
-    private final ServerId self;
     private final Timing timing;
     private final Optional<StatusReport> agent;
 
@@ -44,22 +37,16 @@ final class SystemsCheck {
         this.folders = programs.folders();
         this.unlisted = programs.leftOver();
         this.agent = agent;
-        this.self = settings.self();
         this.timing = settings.clusterSpec().configuration().timing();
-        this.dirs = settings.scriptsDirs();
     }
 
     List<Finding> findings() {
         List<Finding> findings = new ArrayList<>();
-        Set<String> resourceAgents = new TreeSet<>();
-        for (SystemSpec spec : systems) {
-            resourceAgents.addAll(spec.resourceAgentNames());
-            ProgramAllowlist.missing(spec, dirs, self)
-                    .forEach(why -> findings.add(Finding.fail("system " + spec.name(), why, "")));
-        }
-        HostAddress.whyNotUsable(systems, self).forEach(why -> findings.add(Finding.fail("address", why, "")));
-        resourceAgents.stream().map(this::resourceAgent).forEach(findings::add);
-
+        systems.stream()
+                .flatMap(it -> it.resourceAgentNames().stream())
+                .distinct()
+                .sorted()
+                .forEach(name -> resourceAgent(name).ifPresent(findings::add));
         unlisted.forEach(found -> findings.add(Finding.fail("programs", found, "add it to \"programs\"")));
         systems.stream().map(this::checkCleanup).forEach(findings::add);
         systems.stream()
@@ -77,14 +64,14 @@ final class SystemsCheck {
                 Guarantees.GUARD_REMEDY);
     }
 
-    private Finding resourceAgent(String name) {
+    /** {@link FaultCheck} reports a missing script, unless that is flip's own driver of jobs. */
+    private Optional<Finding> resourceAgent(String name) {
         String check = "script " + SecretMask.inProgram(name);
-        Found found = folders.find(name);
-        if (found instanceof Found.Script script) {
-            return Finding.ok(check, "is " + script.file());
-        }
-        String reason = ((Found.Missing) found).reason();
-        return Finding.fail(check, reason, "");
+        return switch (folders.find(name)) {
+            case Found.Script script -> Optional.of(Finding.ok(check, "is " + script.file()));
+            case Found.Missing missing ->
+                Optional.of(Finding.fail(check, missing.reason(), "")).filter(_ -> name.equals(ResourceAgent.JOBS));
+        };
     }
 
     private Finding checkCleanup(SystemSpec spec) {

@@ -1,8 +1,7 @@
 package flip.agent.cli.doctor;
 
 import flip.agent.api.StatusReport;
-import flip.agent.config.host.HostRequirements;
-import flip.agent.config.json.Problem;
+import flip.agent.config.host.FileOnHost;
 import flip.agent.config.value.Settings;
 import flip.systems.diagnosis.ProblemCode;
 import java.io.IOException;
@@ -17,15 +16,16 @@ import java.util.stream.Stream;
 final class UsersCheck {
     private UsersCheck() {}
 
-    /** Finds unknown users, and users who can control the cluster. */
+    /** Finds the users who can control the cluster. */
     static List<Finding> ofFile(Path file, Settings settings) {
         if (!Files.isRegularFile(file)) {
             return List.of(); // A pipe cannot be read again.
         }
         try {
-            return HostRequirements.ofUsers(file, settings).stream()
-                    .map(UsersCheck::finding)
-                    .toList();
+            return new FileOnHost(file, settings)
+                    .accessWarnings().stream()
+                            .map(it -> Finding.warn("user", it.line(), ""))
+                            .toList();
         } catch (IOException e) {
             return List.of(Finding.fail("user", "cannot read " + file + " again: " + e.getMessage(), ""));
         }
@@ -43,9 +43,5 @@ final class UsersCheck {
                         && report.server().equals(it.fields().get("server")))
                 .map(it -> Finding.fail("agent", it.message(), it.remedy()))
                 .toList();
-    }
-
-    private static Finding finding(Problem problem) {
-        return problem.isError() ? Finding.fail("user", problem.line(), "") : Finding.warn("user", problem.line(), "");
     }
 }

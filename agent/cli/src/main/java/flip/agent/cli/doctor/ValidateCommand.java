@@ -8,14 +8,11 @@ import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
 import flip.agent.config.guarantees.Guarantees;
-import flip.agent.config.host.HostRequirements;
-import flip.agent.config.host.Shebang;
+import flip.agent.config.host.FileOnHost;
+import flip.agent.config.host.HostFault;
 import flip.agent.config.json.Problem;
 import flip.agent.config.json.Problems;
 import flip.agent.config.value.Settings;
-import flip.agent.os.Interfaces;
-import flip.agent.plugins.Plugins;
-import flip.agent.script.ScriptResolver;
 import flip.systems.catalog.ClusterSpec;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -24,6 +21,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -109,21 +107,15 @@ public final class ValidateCommand implements Callable<Integer> {
         if (!Files.isRegularFile(file)) {
             return List.of(); // A pipe cannot be read again, and has no folder of scripts.
         }
-        ScriptResolver folders = new ScriptResolver(settings.scriptsDirs().folders(), settings.scriptsDirs()::trusts);
-        return HostRequirements.of(file, settings, (need, name) -> switch (need) {
-            case INTERFACE ->
-                Interfaces.primaryName(name).isPresent()
-                        ? Optional.empty()
-                        : Optional.of("this host has no interface " + name + ": `ip link` lists them");
-            case PLUGIN -> Plugins.load(settings.pluginsDir()).whyNotCheck(name);
-            case PROGRAM -> whyUnusable(folders.find(name));
-        });
-    }
-
-    private static Optional<String> whyUnusable(ScriptResolver.Found found) {
-        if (found instanceof ScriptResolver.Found.Script script) {
-            return Shebang.whyIgnored(script.file());
-        }
-        return found instanceof ScriptResolver.Found.Missing nothing ? Optional.of(nothing.reason()) : Optional.empty();
+        FileOnHost onHost = new FileOnHost(file, settings);
+        // The Ansible role validates each changed file on each server, and a standby that has lost an interface must
+        // not block an unrelated change.
+        List<HostFault> faults = new FaultCheck(settings)
+                .faults(
+                        onHost.clusterSpec(),
+                        onHost.here(),
+                        kind -> kind.mayWork() || kind == HostFault.Kind.INTERFACE);
+        return Stream.concat(onHost.locate(faults).stream(), onHost.accessWarnings().stream())
+                .toList();
     }
 }

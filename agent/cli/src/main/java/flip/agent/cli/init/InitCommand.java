@@ -13,8 +13,8 @@ import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
 import flip.agent.config.host.HostAddress;
+import flip.agent.config.host.HostFault;
 import flip.agent.config.host.HostSubnets;
-import flip.agent.config.host.HostSubnets.Mismatch;
 import flip.agent.config.json.Problem;
 import flip.agent.config.value.SharedSecrets;
 import flip.agent.config.value.Tiebreaker;
@@ -478,8 +478,8 @@ public final class InitCommand implements Callable<Integer> {
                 throw refused(fault.get());
             }
         }
-        for (Mismatch mismatch : subnetMismatches(cluster)) {
-            if (mismatch.isMisplaced()) {
+        for (HostFault mismatch : subnetMismatches(cluster)) {
+            if (mismatch.isError()) {
                 throw refused(mismatch.sentence());
             }
         }
@@ -487,7 +487,7 @@ public final class InitCommand implements Callable<Integer> {
     }
 
     /** Empty unless this host is one of the servers, because the networks of any other host mean nothing. */
-    private Set<Mismatch> subnetMismatches(NewCluster cluster) {
+    private Set<HostFault> subnetMismatches(NewCluster cluster) {
         for (String id : cluster.servers().keySet()) {
             if (cluster.hosts(id).stream().anyMatch(Interfaces::hasAddress)
                     && ConfigurationFile.read(

@@ -89,6 +89,17 @@ class DoctorCommandTest {
     }
 
     @Test
+    void aMissingCaFileFails() throws IOException {
+        String health =
+                ", \"health\": [{\"http\": \"https://127.0.0.1:%d/\", \"ca_file\": \"/no/ca\"}]".formatted(port);
+
+        Ended ended = doctor(file(SCRIPTS + health, "{}"));
+
+        assertThat(ended.findings())
+                .anyMatch(it -> it.level() == Level.FAIL && it.found().contains("has no file /no/ca"));
+    }
+
+    @Test
     void anAgentThatRanHereAndDoesNotAnswerIsAWarning() throws IOException {
         Files.createFile(folder.resolve("data/events"));
 
@@ -109,7 +120,7 @@ class DoctorCommandTest {
 
         assertThat(ended.code()).isEqualTo(ExitCode.FAILED);
         assertThat(ended.about("script ip_driver").found()).contains("there is no script");
-        assertThat(ended.about("interface nope9").found()).contains("this host has only", "lo");
+        assertThat(ended.about("interface nope9").remedy()).contains("has only", "lo");
         assertThat(ended.about("interface nope9").level()).isEqualTo(Level.FAIL);
         assertThat(ended.about("data_dir").level()).isEqualTo(Level.FAIL);
         assertThat(ended.about("port").found()).contains("cannot listen", "port " + port);

@@ -37,11 +37,6 @@ public final class HostAddress {
                 .map(it -> broadcastReason(it, interfaceName));
     }
 
-    /** The same for each address of these systems that this server may get. */
-    public static ImmutableSet<String> whyNotUsable(Collection<SystemSpec> systems, ServerId self) {
-        return ImmutableSet.copyOf(unusable(systems, self).values());
-    }
-
     /**
      * Warns of each new floating IP that this host uses as a gateway. That is no error, because a pair of routers may
      * well move the gateway of the standby.
@@ -61,7 +56,7 @@ public final class HostAddress {
                 .collect(ImmutableSet.toImmutableSet());
     }
 
-    /** Maps each such address to its reason. */
+    /** Maps each address of these systems that this server may get, and cannot hold, to the reason. */
     static ImmutableMap<DatumName, String> unusable(Collection<SystemSpec> systems, ServerId self) {
         Map<String, Set<InetAddress>> broadcasts = new HashMap<>();
         Map<String, Optional<String>> vrfs = new HashMap<>();

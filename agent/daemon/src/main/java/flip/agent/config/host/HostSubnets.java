@@ -27,17 +27,6 @@ import java.util.stream.Collectors;
  * healthy, but announces it where no client listens.
  */
 public final class HostSubnets {
-    /**
-     * An address outside the subnets of its interface.
-     *
-     * @param isMisplaced whether another interface has its subnet. Otherwise a router may well send it here
-     */
-    public record Mismatch(String datum, boolean isMisplaced, String what, String remedy) {
-        public String sentence() {
-            return what + ": " + remedy;
-        }
-    }
-
     /** Subnets of the host's own addresses, by interface. */
     private final ImmutableSetMultimap<String, Subnet> own;
 
@@ -57,8 +46,11 @@ public final class HostSubnets {
         attached = found.build();
     }
 
-    /** Checks the addresses that this server may get. */
-    public static ImmutableSet<Mismatch> mismatches(ClusterSpec clusterSpec, ServerId self) {
+    /**
+     * Checks the addresses that this server may get. A mismatch is an error if another interface has its subnet.
+     * Otherwise a router may well send it here.
+     */
+    public static ImmutableSet<HostFault> mismatches(ClusterSpec clusterSpec, ServerId self) {
         Set<Watched> all = WatchedAddresses.all(clusterSpec, self);
         if (all.isEmpty()) {
             return ImmutableSet.of();
@@ -69,7 +61,7 @@ public final class HostSubnets {
         } catch (IOException e) {
             return ImmutableSet.of(); // Without a list of networks, nothing speaks against an address.
         }
-        ImmutableSet.Builder<Mismatch> found = ImmutableSet.builder();
+        ImmutableSet.Builder<HostFault> found = ImmutableSet.builder();
         all.stream()
                 .filter(it -> it.ours() && !it.address().isLinkLocalAddress())
                 .collect(Collectors.groupingBy(Watched::interfaceName))
@@ -82,15 +74,15 @@ public final class HostSubnets {
     }
 
     /** Returns the mismatches that a change of the configuration brings. */
-    public static List<Mismatch> added(ClusterSpec before, ClusterSpec next, ServerId self) {
+    public static List<HostFault> added(ClusterSpec before, ClusterSpec next, ServerId self) {
         if (WatchedAddresses.all(before, self).containsAll(WatchedAddresses.all(next, self))) {
             return List.of(); // A drain must not wait for a list of the host's addresses.
         }
-        Set<Mismatch> all = mismatches(next, self);
+        Set<HostFault> all = mismatches(next, self);
         return List.copyOf(all.isEmpty() ? all : Sets.difference(all, mismatches(before, self)));
     }
 
-    private Optional<Mismatch> check(Watched watched, String card) {
+    private Optional<HostFault> check(Watched watched, String card) {
         InetAddress address = watched.address();
         if (attached.get(card).stream().anyMatch(it -> it.contains(address))) {
             return Optional.empty();
@@ -105,7 +97,9 @@ public final class HostSubnets {
                 .filter(it -> Interfaces.answersArp(it.getKey()))
                 .findFirst();
         if (other.isPresent()) {
-            return Optional.of(new Mismatch(
+            return Optional.of(new HostFault(
+                    HostFault.Kind.SUBNET,
+                    watched.name().system(),
                     datum,
                     true,
                     "%s is in the subnet of %s (%s), but its interface is %s, where clients would not find it"
@@ -121,7 +115,9 @@ public final class HostSubnets {
                 .noneMatch(it -> it.getClass() == address.getClass() && !it.isLinkLocalAddress());
         return bringsSubnet && isUnnumbered
                 ? Optional.empty()
-                : Optional.of(new Mismatch(
+                : Optional.of(new HostFault(
+                        HostFault.Kind.SUBNET,
+                        watched.name().system(),
                         datum,
                         false,
                         "%s is in no subnet of %s, so clients reach it only if it is routed to its owner"

@@ -9,6 +9,7 @@ import flip.systems.catalog.SystemSpec;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Finds what would let the {@code unit} of a system run on two servers, or on none. A new cluster and a change refuse
@@ -32,6 +33,14 @@ public final class UnitRequirements {
                 .flatMap(unit -> system.data().map(datum -> UnitNames.instantiate(unit, datum.id())))
                 .distinct()
                 .toList();
+    }
+
+    /** Returns whether the units of a changed system can have no fault that they did not have before. */
+    static boolean covers(SystemSpec known, SystemSpec next) {
+        return known.unit().equals(next.unit())
+                && (known.guard().isDefault() || !next.guard().isDefault())
+                && (known.hasOneOwner() || !next.hasOneOwner())
+                && Set.copyOf(units(known)).containsAll(units(next));
     }
 
     /** Returns the first fault of each system that a server carries, for the agent of that server. */

@@ -1,5 +1,6 @@
 package flip.agent.config.host;
 
+import flip.agent.config.json.Located;
 import flip.agent.config.json.Problems;
 import flip.agent.config.json.SourcePosition;
 import flip.agent.config.value.WrittenCluster;
@@ -10,8 +11,9 @@ import flip.systems.catalog.RunAs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
-/** Checks that each "user" exists on this host, and has no way to control the cluster. */
+/** Checks that each "user" has no way to control the cluster. */
 final class UserAccess {
     private final Path keyFile;
     private final Path adminSocket;
@@ -23,26 +25,30 @@ final class UserAccess {
         this.problems = problems;
     }
 
+    /** Returns each "user" that a system or one of its checks names. */
+    static Stream<Located<RunAs>> users(WrittenCluster.WrittenSystem system) {
+        return Stream.concat(
+                system.health().stream()
+                        .flatMap(it -> it.check().user().stream()
+                                .map(user -> new Located<>(user, it.positions().of("user")))),
+                system.spec().supervision().execution().user().stream()
+                        .map(user -> new Located<>(user, system.positions().of("user"))));
+    }
+
     void check(WrittenCluster.WrittenSystem system) {
-        system.health()
-                .forEach(it ->
-                        it.check().user().ifPresent(user -> check(it.positions().of("user"), user)));
-        system.spec()
-                .supervision()
-                .execution()
-                .user()
-                .ifPresent(user -> check(system.positions().of("user"), user));
+        users(system).forEach(it -> check(it.position(), it.value()));
     }
 
     private void check(SourcePosition position, RunAs user) {
+        Account account;
         try {
-            Account account = Account.lookUp(user.toString());
-            if (account.uid() != 0 && !account.isCurrent()) {
-                warnIfAllowed(position, account, "-r", keyFile, "read the cluster key in");
-                warnIfAllowed(position, account, "-w", adminSocket, "use the management socket");
-            }
-        } catch (IOException e) {
-            problems.error(position, String.valueOf(e.getMessage()), "");
+            account = Account.lookUp(user.toString());
+        } catch (IOException reportedByHostInspector) {
+            return;
+        }
+        if (account.uid() != 0 && !account.isCurrent()) {
+            warnIfAllowed(position, account, "-r", keyFile, "read the cluster key in");
+            warnIfAllowed(position, account, "-w", adminSocket, "use the management socket");
         }
     }
 

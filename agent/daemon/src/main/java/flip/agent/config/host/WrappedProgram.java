@@ -5,6 +5,8 @@ import com.google.common.collect.Iterables;
 import flip.agent.os.ShellQuoting;
 import flip.membership.protocol.ServerId;
 import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -17,7 +19,7 @@ import java.util.stream.Stream;
  * Looks for the program that a command line starts through {@code env} or a shell. {@code flip import} writes such
  * lines. Where a line does more than start one program, nothing is said about it.
  */
-public final class WrappedProgram {
+final class WrappedProgram {
     private static final Pattern ENV = Pattern.compile("(/usr)?/bin/env");
     private static final Pattern SHELL = Pattern.compile("(/usr)?/bin/(ba|da)?sh");
 
@@ -39,7 +41,7 @@ public final class WrappedProgram {
      *
      * @param self this server, if that is known
      */
-    public static Optional<String> whyNotStartable(List<String> words, Optional<ServerId> self) {
+    static Optional<String> whyNotStartable(List<String> words, Optional<ServerId> self) {
         if (words.size() < 2) {
             return Optional.empty();
         }
@@ -56,7 +58,7 @@ public final class WrappedProgram {
         }
         if (!arguments.get(0).equals("-c") || arguments.size() < 2) {
             return Optional.of(arguments.get(0))
-                    .filter(it -> it.startsWith("/") && !new File(it).exists())
+                    .filter(it -> it.startsWith("/") && isAbsent(it))
                     .map(WrappedProgram::missing);
         }
         String code = arguments.get(1);
@@ -100,12 +102,17 @@ public final class WrappedProgram {
         }
         File file = new File(name);
         if (!file.isFile()) {
-            return Optional.of(missing(name));
+            return Optional.of(missing(name)).filter(_ -> file.exists() || isAbsent(name));
         }
         return file.canExecute()
                 ? Shebang.whyLineEndsFail(file.toPath()).or(() -> whyNotStartable(words, self))
                 : Optional.of(
                         "script %s is not executable: run chmod a+rx %s".formatted(name, ShellQuoting.quoted(name)));
+    }
+
+    /** A file in a directory that this process may not search can still be there for the program's own user. */
+    private static boolean isAbsent(String path) {
+        return Files.notExists(Path.of(path));
     }
 
     private static boolean isInPath(String name) {

@@ -1,15 +1,13 @@
 package flip.agent.control.change;
 
+import static java.util.stream.Collectors.joining;
+
 import com.google.common.collect.ImmutableList;
-import com.google.common.collect.ImmutableSet;
-import com.google.common.collect.Sets;
-import flip.agent.config.host.HostAddress;
-import flip.agent.config.host.HostSubnets;
-import flip.agent.config.host.HostSubnets.Mismatch;
+import flip.agent.config.host.HostFault;
+import flip.agent.config.host.HostInspector;
 import flip.agent.config.host.UnitRequirements;
 import flip.agent.config.value.RoleChecks;
 import flip.agent.config.value.Settings;
-import flip.agent.config.value.WatchedAddresses;
 import flip.agent.net.ListenAddress;
 import flip.agent.os.Account;
 import flip.agent.os.Interfaces;
@@ -21,7 +19,6 @@ import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Witness;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Program;
-import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.RunAs;
 import flip.systems.catalog.SystemSpec;
 import java.io.IOException;
@@ -29,12 +26,10 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * Checks a new configuration against this host. A mistyped name would make all servers give up their data.
@@ -48,7 +43,8 @@ public record HostValidator(
         Settings settings,
         ProgramAllowlist allowlist,
         Function<Program, Found> programs,
-        Function<ClusterSpec, Optional<String>> witnessTrial) {
+        Function<ClusterSpec, Optional<String>> witnessTrial)
+        implements HostInspector.Lookup {
 
     public ServerId self() {
         return settings.self();
@@ -74,20 +70,6 @@ public record HostValidator(
         if (taken.isPresent()) {
             return taken;
         }
-        Set<String> interfaces = Sets.difference(unknownInterfaces(next), unknownInterfaces(before));
-        if (!interfaces.isEmpty()) {
-            return Optional.of(("is refused, because it uses the interface %s, which %s does not have. If that server"
-                            + " needs a different interface, set it in `servers.%s.config`")
-                    .formatted(String.join(", ", interfaces), self(), self()));
-        }
-        Set<String> unusable = new LinkedHashSet<>(Sets.difference(unusableAddresses(next), unusableAddresses(before)));
-        HostSubnets.added(before, next, self()).stream()
-                .filter(Mismatch::isMisplaced)
-                .findFirst() // Thousands may have the same wrong interface.
-                .ifPresent(it -> unusable.add(it.sentence()));
-        if (!unusable.isEmpty()) {
-            return Optional.of("is refused by " + self() + ", and nothing changes: " + String.join("; ", unusable));
-        }
         Set<String> paths = ProgramAllowlist.pathsIn(next);
         paths.removeAll(ProgramAllowlist.pathsIn(before));
         paths.removeIf(allowlist::offers);
@@ -99,12 +81,33 @@ public record HostValidator(
                     + ": first allow it by listing it in \"programs\" on every server, and run `flip"
                     + " reload` there");
         }
-        Set<String> missing = new LinkedHashSet<>(Sets.difference(missingPrograms(next), missingPrograms(before)));
-        Sets.difference(users(next), users(before))
-                .forEach(user -> Account.launchError(user.toString()).ifPresent(missing::add));
-        missing.addAll(newUnitFaults(before, next));
-        return Optional.of("is refused by " + self() + ", and nothing changes: " + String.join("; ", missing))
-                .filter(it -> !missing.isEmpty());
+        List<HostFault> errors = new HostInspector(List.of(self()), this)
+                .newErrors(before, next).stream()
+                        .filter(it -> it.kind().blocksChange())
+                        .toList();
+        return errors.isEmpty()
+                ? Optional.empty()
+                : Optional.of(HostFault.abridged(errors).stream()
+                        .map(HostFault::sentence)
+                        .distinct()
+                        .collect(joining("; ", "is refused by " + self() + ", and nothing changes: ", "")));
+    }
+
+    @Override
+    public Optional<String> whyNoProgram(Program program) {
+        return programs.apply(program).whyMissing();
+    }
+
+    @Override
+    public Optional<String> whyNoUser(RunAs user) {
+        return Account.launchError(user.toString());
+    }
+
+    @Override
+    public Optional<String> whyNoUnit(SystemSpec system) {
+        return allowlist
+                .whyUnitIsNotOffered(system.unit().orElseThrow(), _ -> {})
+                .or(() -> UnitRequirements.fault(system));
     }
 
     /** Tries a new witness, if this server will use it. Returns a refusal as {@link #whyNotOffered} does. */
@@ -132,25 +135,6 @@ public record HostValidator(
                 .filter(system -> !known.contains(system))
                 .findFirst()
                 .map(system -> "is refused, because " + RoleChecks.fault(system) + ". " + RoleChecks.REMEDY);
-    }
-
-    /** A system whose units and guard stay as they are may keep its fault, so that it blocks no other change. */
-    private List<String> newUnitFaults(ClusterSpec before, ClusterSpec next) {
-        List<SystemSpec> known = UnitRequirements.systems(before, self());
-        return UnitRequirements.systems(next, self()).stream()
-                .filter(system -> known.stream().noneMatch(it -> coversUnitsOf(it, system)))
-                .flatMap(system -> allowlist
-                        .whyUnitIsNotOffered(system.unit().orElseThrow(), _ -> {})
-                        .or(() -> UnitRequirements.fault(system))
-                        .stream())
-                .toList();
-    }
-
-    private static boolean coversUnitsOf(SystemSpec known, SystemSpec next) {
-        return known.unit().equals(next.unit())
-                && (known.guard().isDefault() || !next.guard().isDefault())
-                && (known.hasOneOwner() || !next.hasOneOwner())
-                && Set.copyOf(UnitRequirements.units(known)).containsAll(UnitRequirements.units(next));
     }
 
     private Optional<String> whyPortIsTaken(ClusterSpec before, ClusterSpec next) {
@@ -181,51 +165,5 @@ public record HostValidator(
                         .filter(it -> !it.inetAddress().isLoopbackAddress())
                         .isPresent()
                 && !Interfaces.hasAddress(host);
-    }
-
-    private ImmutableSet<String> unusableAddresses(ClusterSpec of) {
-        return HostAddress.whyNotUsable(of.systems().values(), self());
-    }
-
-    private ImmutableSet<String> unknownInterfaces(ClusterSpec of) {
-        return WatchedAddresses.all(of, self()).stream()
-                .filter(WatchedAddresses.Watched::ours)
-                .map(WatchedAddresses.Watched::interfaceName)
-                .distinct()
-                .filter(place -> Interfaces.primaryName(place).isEmpty())
-                .collect(ImmutableSet.toImmutableSet());
-    }
-
-    private ImmutableSet<String> missingPrograms(ClusterSpec of) {
-        Stream<Program> ofSystems = of.systems().values().stream()
-                .filter(spec -> spec.servers().contains(self()))
-                .flatMap(HostValidator::programsOf);
-        Stream<Program> ofWitness = of.configuration().witness() instanceof Witness.Store store
-                        && of.configuration().roster().voters().contains(self())
-                ? Stream.of(new Program(store.program()))
-                : Stream.empty();
-        return Stream.concat(ofSystems, ofWitness)
-                .flatMap(it -> programs.apply(it) instanceof Found.Missing nothing
-                        ? Stream.of(nothing.reason())
-                        : Stream.empty())
-                .collect(ImmutableSet.toImmutableSet());
-    }
-
-    private ImmutableSet<RunAs> users(ClusterSpec of) {
-        ImmutableSet.Builder<RunAs> users = ImmutableSet.builder();
-        for (SystemSpec spec : of.systems().values()) {
-            if (spec.servers().contains(self())) {
-                spec.supervision().execution().user().ifPresent(users::add);
-                spec.supervision().health().forEach(check -> check.user().ifPresent(users::add));
-            }
-        }
-        return users.build();
-    }
-
-    private static Stream<Program> programsOf(SystemSpec spec) {
-        Stream<Program> scripts = spec.resourceAgentNames().stream()
-                .filter(name -> !name.equals(ResourceAgent.JOBS))
-                .map(name -> new Program(ImmutableList.of(name)));
-        return Stream.concat(scripts, spec.supervision().programs().stream());
     }
 }

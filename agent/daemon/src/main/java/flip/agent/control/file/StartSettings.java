@@ -13,8 +13,10 @@ import flip.agent.disk.StateFile;
 import flip.agent.disk.StateFileContent;
 import flip.agent.os.TextSanitizer;
 import flip.membership.protocol.PersistentState;
+import flip.membership.protocol.ServerId;
 import flip.membership.wire.Wire;
 import flip.membership.wire.WireException;
+import flip.systems.catalog.ClusterSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,14 +63,18 @@ public final class StartSettings {
 
     /** The same settings with the configuration in force, as far as data_dir tells it. */
     public static Settings inForce(Settings settings) {
+        return active(settings.dataDir(), Optional.of(settings.self()))
+                .map(settings::inForce)
+                .orElse(settings);
+    }
+
+    /** Reads the configuration in force, with the settings of one server. Empty if data_dir has no cluster. */
+    public static Optional<ClusterSpec> active(Path dataDir, Optional<ServerId> self) {
         try {
-            return documentInForce(settings.dataDir())
-                    .map(new AgreedSpecReader(settings.self())::read)
-                    .map(settings::inForce)
-                    .orElse(settings);
+            return documentInForce(dataDir).map(new AgreedSpecReader(self)::read);
         } catch (IllegalArgumentException e) {
             warn("cannot read the active configuration: " + e.getMessage());
-            return settings;
+            return Optional.empty();
         }
     }
 
