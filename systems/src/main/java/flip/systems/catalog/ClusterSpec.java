@@ -27,6 +27,12 @@ public record ClusterSpec(
     /** The {@code max_ttl} of a file without that key. */
     public static final Duration DEFAULT_MAX_TTL = Duration.ofSeconds(15);
 
+    /**
+     * Most addresses and jobs of all systems together. It limits only growth, so this record accepts more: a cluster
+     * that an earlier version has let grow further must keep running.
+     */
+    public static final int MAX_DATA = 10_000;
+
     /** Makes the cluster spec of a file in which all servers have the same share. */
     public ClusterSpec(ClusterConfig configuration, ImmutableSortedMap<String, SystemSpec> systems) {
         this(configuration, systems, ImmutableSortedMap.of(), DEFAULT_MAX_TTL, Revision.FIRST);

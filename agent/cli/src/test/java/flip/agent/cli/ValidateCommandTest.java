@@ -3,6 +3,7 @@ package flip.agent.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import flip.systems.catalog.ClusterSpec;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -12,7 +13,10 @@ import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -79,6 +83,22 @@ class ValidateCommandTest {
         assertThat(ended.said()).contains("warning", "uses the interface nosuch0");
         assertThat(validate(withInterface(folder, "127.0.0.1", "nosuch1")).code())
                 .isEqualTo(1);
+    }
+
+    @Test
+    void aFileBeyondTheLimitIsRefusedUnlessTheClusterIsAlreadyThatLarge(@TempDir Path folder) throws IOException {
+        Path file = withInterface(folder, "127.0.0.1", "lo");
+        String addresses = IntStream.rangeClosed(0, ClusterSpec.MAX_DATA)
+                .mapToObj(it -> "\"10.0.%d.%d\"".formatted(it / 200, 1 + it % 200))
+                .collect(Collectors.joining(","));
+        Files.writeString(file, Files.readString(file).replace("\"192.0.2.50\"", addresses));
+
+        for (Ended ended : List.of(validate(file), validate(file, "--offline"))) {
+            assertThat(ended.code()).isEqualTo(1);
+            assertThat(ended.said()).contains("addresses and jobs, but a cluster may have at most");
+        }
+        new StoppedAgentFixture(folder).activate(file);
+        assertThat(validate(file).code()).isZero();
     }
 
     private static Path withInterface(Path folder, String ip, String name) throws IOException {

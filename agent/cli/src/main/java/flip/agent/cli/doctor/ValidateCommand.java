@@ -13,6 +13,8 @@ import flip.agent.config.host.HostFault;
 import flip.agent.config.json.Problem;
 import flip.agent.config.json.Problems;
 import flip.agent.config.value.Settings;
+import flip.agent.config.value.SizeLimit;
+import flip.agent.control.file.StartSettings;
 import flip.systems.catalog.ClusterSpec;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -21,6 +23,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -68,13 +71,15 @@ public final class ValidateCommand implements Callable<Integer> {
             err.flush();
         }
         if (readResult instanceof ReadResult.Accepted accepted) {
-            List<Problem> missing = missing(accepted.settings());
+            Settings settings = accepted.settings();
+            requireSize(settings.clusterSpec(), () -> StartSettings.active(settings.dataDir(), Optional.empty()));
+            List<Problem> missing = missing(settings);
             missing.forEach(problem -> err.println(problem.report()));
             err.flush();
             if (missing.stream().anyMatch(Problem::isError)) {
                 return ExitCode.FAILED;
             }
-            return conclude(accepted.settings().clusterSpec(), accepted.problems(), "can be used");
+            return conclude(settings.clusterSpec(), accepted.problems(), "can be used");
         }
         return ExitCode.FAILED;
     }
@@ -85,9 +90,19 @@ public final class ValidateCommand implements Callable<Integer> {
         PrintWriter err = spec.commandLine().getErr();
         problems.all().forEach(problem -> err.println(problem.report()));
         err.flush();
-        return clusterSpec
-                .map(it -> conclude(it, problems.all(), "is valid; the cluster key and the servers were not checked"))
-                .orElse(ExitCode.FAILED);
+        if (clusterSpec.isEmpty()) {
+            return ExitCode.FAILED;
+        }
+        requireSize(clusterSpec.get(), Optional::empty);
+        return conclude(
+                clusterSpec.get(), problems.all(), "is valid; the cluster key and the servers were not checked");
+    }
+
+    private void requireSize(ClusterSpec clusterSpec, Supplier<Optional<ClusterSpec>> active) throws CliException {
+        Optional<String> why = SizeLimit.whyTooLarge(clusterSpec, active);
+        if (why.isPresent()) {
+            throw new CliException(ExitCode.FAILED, file + " " + why.get());
+        }
     }
 
     /** Prints the verdict on a file without errors, and what the file promises. */

@@ -1,6 +1,7 @@
 package flip.agent.cli.migrate;
 
 import flip.agent.config.json.JsonParser;
+import flip.systems.catalog.ClusterSpec;
 import java.util.Locale;
 
 /**
@@ -11,7 +12,7 @@ enum Limit {
     LINE_LENGTH(4096, "characters in a line"),
     LEVELS(JsonParser.MAX_LEVELS, "levels of braces"),
     WORDS(50_000, "words"),
-    ADDRESSES(10_000, "addresses"),
+    ADDRESSES(ClusterSpec.MAX_DATA, "addresses"),
     INSTANCES(1000, "instances"),
     ROUTES(1000, "routes and rules"),
     /** A route is compared with each address, to find its source. */

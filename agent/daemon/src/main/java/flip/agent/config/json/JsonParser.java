@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableList;
 import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
+import flip.systems.catalog.ClusterSpec;
 import java.io.IOException;
 import java.io.StringReader;
 import java.math.BigDecimal;
@@ -93,7 +94,8 @@ public final class JsonParser {
     private Json value(String at) throws IOException {
         path = at;
         if (++started > MAX_VALUES) {
-            throw new LimitExceededException("the file has more than " + MAX_VALUES + " values");
+            throw new LimitExceededException("the file has more than " + MAX_VALUES
+                    + " values, and a cluster may have at most " + ClusterSpec.MAX_DATA + " addresses and jobs");
         }
         SourcePosition position = source.position(nextTokenOffset(), at);
         Json value = switch (reader.peek()) {

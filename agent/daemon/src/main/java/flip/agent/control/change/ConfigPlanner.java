@@ -7,6 +7,7 @@ import com.google.common.collect.Streams;
 import flip.agent.config.AgreedSpecReader;
 import flip.agent.config.edit.ConfigDifferences;
 import flip.agent.config.edit.ConfigEdit;
+import flip.agent.config.value.SizeLimit;
 import flip.agent.config.value.Tiebreaker;
 import flip.agent.control.change.ClusterValidator.FailedCheck;
 import flip.agent.runtime.ClusterAccess.Agreed;
@@ -48,7 +49,7 @@ public final class ConfigPlanner {
      * @param name of the configuration, with which a refusal begins
      * @param requested kinds of risks that the command itself asks for, and that need no warning
      * @return an empty plan if the configuration is in force, or is not newer
-     * @throws RefusedChangeException when it needs {@code --force}, or a server refuses it
+     * @throws RefusedChangeException when it is too large, needs {@code --force}, or a server refuses it
      */
     public ConfigPlan plan(Agreed agreed, ClusterSpec wanted, String name, Trigger trigger, Set<Risk.Kind> requested) {
         ClusterSpec inForce = agreed.clusterSpec();
@@ -60,6 +61,9 @@ public final class ConfigPlanner {
         if (verdict == Verdict.NOT_NEWER) {
             return ConfigPlan.sameConfiguration(draft);
         }
+        SizeLimit.whyTooLarge(wanted, () -> Optional.of(inForce)).ifPresent(why -> {
+            throw new RefusedChangeException(name + " " + why);
+        });
         if (verdict == Verdict.NEEDS_FORCE) {
             throw new RefusedChangeException(name + " " + String.join("; it ", clauses(risks))
                     + (trigger == Trigger.START
