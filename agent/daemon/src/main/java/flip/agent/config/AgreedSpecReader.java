@@ -1,5 +1,7 @@
 package flip.agent.config;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import flip.agent.config.json.Problem;
 import flip.agent.config.json.Problems;
 import flip.agent.config.read.ClusterReader;
@@ -17,6 +19,15 @@ import java.util.Optional;
  * @param self server whose overrides apply; empty for none
  */
 public record AgreedSpecReader(Optional<ServerId> self) implements ClusterSpecReader {
+    /**
+     * The latest results, by reader and text. A drain is a new revision with the same settings, and a change is read by
+     * several threads before it reaches the node, which must not spend its lease on parsing.
+     */
+    private static final Cache<Key, ClusterSpec> RECENT =
+            CacheBuilder.newBuilder().concurrencyLevel(1).maximumSize(3).build();
+
+    private record Key(Optional<ServerId> self, String text) {}
+
     public AgreedSpecReader(ServerId self) {
         this(Optional.of(self));
     }
@@ -28,8 +39,17 @@ public record AgreedSpecReader(Optional<ServerId> self) implements ClusterSpecRe
 
     @Override
     public ClusterSpec read(String text) {
-        return Document.read(
-                text, part -> read(Problems.ignoringUnknownKeys("the cluster's configuration", part), false));
+        return Document.read(text, this::readSettings);
+    }
+
+    private ClusterSpec readSettings(String text) {
+        Key key = new Key(self, text);
+        ClusterSpec spec = RECENT.getIfPresent(key);
+        if (spec == null) {
+            spec = read(Problems.ignoringUnknownKeys("the cluster's configuration", text), false);
+            RECENT.put(key, spec);
+        }
+        return spec;
     }
 
     /**

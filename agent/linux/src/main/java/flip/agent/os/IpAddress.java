@@ -1,10 +1,10 @@
 package flip.agent.os;
 
+import com.google.common.base.CharMatcher;
 import com.google.common.net.InetAddresses;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -20,21 +20,25 @@ import java.util.regex.Pattern;
  */
 public record IpAddress(InetAddress inetAddress, String zone) {
     /** Only ASCII: Guava also reads the digits of other scripts, and {@code ip} does not. */
-    private static final Pattern LITERAL = Pattern.compile("([\\p{XDigit}:.]+)(?:%(\\p{Graph}{1,15}))?");
+    private static final CharMatcher LITERAL = CharMatcher.inRange('0', ':').or(CharMatcher.anyOf(".ABCDEFabcdef"));
+
+    private static final Pattern ZONE = Pattern.compile("\\p{Graph}{1,15}");
 
     /** Reads an address. The result is empty for any other text, such as a host name. */
     public static Optional<IpAddress> parse(String text) {
-        Matcher literal = LITERAL.matcher(text);
-        if (!literal.matches()) {
+        int percent = text.indexOf('%');
+        String literal = percent < 0 ? text : text.substring(0, percent);
+        String zone = percent < 0 ? "" : text.substring(percent + 1);
+        if (!LITERAL.matchesAllOf(literal)
+                || (percent >= 0 && !ZONE.matcher(zone).matches())) {
             return Optional.empty();
         }
         InetAddress address;
         try {
-            address = InetAddresses.forString(literal.group(1));
+            address = InetAddresses.forString(literal);
         } catch (IllegalArgumentException notAnAddress) {
             return Optional.empty();
         }
-        String zone = Optional.ofNullable(literal.group(2)).orElse("");
         return zone.isEmpty() || address instanceof Inet6Address
                 ? Optional.of(new IpAddress(address, zone))
                 : Optional.empty();

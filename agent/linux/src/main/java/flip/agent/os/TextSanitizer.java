@@ -31,16 +31,18 @@ public final class TextSanitizer {
      * value stays the same.
      */
     public static String printableJson(String json) {
-        StringBuilder clean = new StringBuilder(json.length());
+        StringBuilder clean = new StringBuilder();
+        int copied = 0;
         for (int i = 0; i < json.length(); i++) {
             char c = json.charAt(i);
-            if ((c != '\n' && isControl(c)) || (c == '<' && isSeverity(json, i))) {
-                clean.append("\\u").append(HexFormat.of().toHexDigits(c));
-            } else {
-                clean.append(c);
+            if (c == '<' ? isSeverity(json, i) : (c < ' ' || c > '~') && c != '\n' && isControl(c)) {
+                clean.append(json, copied, i)
+                        .append("\\u")
+                        .append(HexFormat.of().toHexDigits(c));
+                copied = i + 1;
             }
         }
-        return clean.toString();
+        return copied == 0 ? json : clean.append(json, copied, json.length()).toString();
     }
 
     /** Stack trace in which no message has a control character or starts a line. */

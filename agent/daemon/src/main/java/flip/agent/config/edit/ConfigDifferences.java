@@ -13,11 +13,11 @@ import flip.agent.config.json.SecretMask;
 import flip.agent.config.json.SourcePosition;
 import flip.systems.catalog.Document;
 import flip.systems.catalog.HealthCheck;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -110,7 +110,7 @@ public final class ConfigDifferences {
 
     /** Each value by its path. An item that is only a name has no value. */
     private static Map<String, Optional<Json>> values(String text) {
-        Map<String, Optional<Json>> values = new TreeMap<>();
+        Map<String, Optional<Json>> values = new HashMap<>();
         JsonParser.parse(new Problems("the cluster's configuration", Document.filePart(text), false))
                 .ifPresent(root -> add("", root, values));
         return values;

@@ -33,6 +33,8 @@ public final class HostSubnets {
     /** Those, and what each interface reaches by a route without a gateway. */
     private final ImmutableSetMultimap<String, Subnet> attached;
 
+    private final AddressSpec.Parser parser = new AddressSpec.Parser();
+
     private HostSubnets(Set<InetAddress> floating) throws IOException {
         ImmutableSetMultimap.Builder<String, Subnet> found = ImmutableSetMultimap.builder();
         for (NetworkInterface card : Collections.list(NetworkInterface.getNetworkInterfaces())) {
@@ -52,7 +54,11 @@ public final class HostSubnets {
      */
     public static ImmutableSet<HostFault> mismatches(ClusterSpec clusterSpec, ServerId self) {
         Set<Watched> all = WatchedAddresses.all(clusterSpec, self);
-        if (all.isEmpty()) {
+        return mismatches(all, all);
+    }
+
+    private static ImmutableSet<HostFault> mismatches(Set<Watched> checked, Set<Watched> all) {
+        if (checked.isEmpty()) {
             return ImmutableSet.of();
         }
         HostSubnets host;
@@ -62,7 +68,7 @@ public final class HostSubnets {
             return ImmutableSet.of(); // Without a list of networks, nothing speaks against an address.
         }
         ImmutableSet.Builder<HostFault> found = ImmutableSet.builder();
-        all.stream()
+        checked.stream()
                 .filter(it -> it.ours() && !it.address().isLinkLocalAddress())
                 .collect(Collectors.groupingBy(Watched::interfaceName))
                 // A missing interface is reported elsewhere, and one without ARP gets its packets by routing.
@@ -75,11 +81,12 @@ public final class HostSubnets {
 
     /** Returns the mismatches that a change of the configuration brings. */
     public static List<HostFault> added(ClusterSpec before, ClusterSpec next, ServerId self) {
-        if (WatchedAddresses.all(before, self).containsAll(WatchedAddresses.all(next, self))) {
-            return List.of(); // A drain must not wait for a list of the host's addresses.
-        }
-        Set<HostFault> all = mismatches(next, self);
-        return List.copyOf(all.isEmpty() ? all : Sets.difference(all, mismatches(before, self)));
+        Set<Watched> former = WatchedAddresses.all(before, self);
+        Set<Watched> present = WatchedAddresses.all(next, self);
+        // Only what differs is checked, because a drain must not wait for a list of the host's addresses.
+        Set<HostFault> found = mismatches(Sets.difference(present, former), present);
+        return List.copyOf(
+                found.isEmpty() ? found : Sets.difference(found, mismatches(Sets.difference(former, present), former)));
     }
 
     private Optional<HostFault> check(Watched watched, String card) {
@@ -125,10 +132,9 @@ public final class HostSubnets {
                         "if it is not, correct the address or `interface`"));
     }
 
-    private static int prefixOf(Watched watched) {
+    private int prefixOf(Watched watched) {
         try {
-            return new AddressSpec.Parser()
-                    .parse(watched.name().system(), watched.name().datum(), watched.configJson())
+            return parser.parse(watched.name().system(), watched.name().datum(), watched.configJson())
                     .prefix();
         } catch (IllegalArgumentException reportedByAlive) {
             return Subnet.maxPrefix(watched.address());

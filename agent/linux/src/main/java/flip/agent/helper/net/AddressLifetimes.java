@@ -80,6 +80,11 @@ final class AddressLifetimes implements AutoCloseable {
             return expiry.isBefore(Moment.FOREVER);
         }
 
+        /** Returns the end of a lease that has used up half of the grace period. */
+        Moment dueAtEnd() {
+            return new Moment(expiry.nanos() - grace.toNanos() / 2);
+        }
+
         NetlinkMessage request(Moment now) {
             int seconds =
                     expires() ? (int) Math.max(1, expiry.since(now).toSeconds()) : AddressRequests.INFINITY_LIFE_TIME;
@@ -115,7 +120,8 @@ final class AddressLifetimes implements AutoCloseable {
     void track(Lifetime lifetime) {
         if (lifetime.expires()) {
             tracked.put(lifetime.address().key(), lifetime);
-            dueAtEnd.clear();
+            dueAtEnd.computeIfPresent(
+                    lifetime.address().system(), (_, end) -> Moment.earlier(end, lifetime.dueAtEnd()));
         }
     }
 
@@ -124,9 +130,10 @@ final class AddressLifetimes implements AutoCloseable {
         sending.lock();
         try {
             for (VirtualAddress address : addresses) {
-                tracked.remove(address.key());
+                if (tracked.remove(address.key()) != null) {
+                    dueAtEnd.clear();
+                }
             }
-            dueAtEnd.clear();
         } finally {
             sending.unlock();
         }
@@ -164,8 +171,7 @@ final class AddressLifetimes implements AutoCloseable {
     private void findDueEnds() {
         Map<String, Moment> found = new HashMap<>(Maps.transformValues(leaseEnds, _ -> Moment.FOREVER));
         for (Lifetime each : tracked.values()) {
-            found.merge(
-                    each.address().system(), each.expiry().minus(each.grace().dividedBy(2)), Moment::earlier);
+            found.merge(each.address().system(), each.dueAtEnd(), Moment::earlier);
         }
         dueAtEnd.putAll(found);
     }
