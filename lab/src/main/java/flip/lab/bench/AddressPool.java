@@ -1,5 +1,7 @@
 package flip.lab.bench;
 
+import com.google.common.collect.ImmutableMultiset;
+import com.google.common.collect.Multiset;
 import flip.lab.e2e.Host;
 import flip.lab.e2e.Laboratory;
 import java.time.Duration;
@@ -66,6 +68,18 @@ final class AddressPool implements AutoCloseable {
                         .mapToObj(addresses::get)
                         .toList())
                 .toList();
+    }
+
+    /** Returns how many addresses the server with the most has now. */
+    int largestShare() {
+        return addresses.stream()
+                .map(this::ownerOf)
+                .collect(ImmutableMultiset.toImmutableMultiset())
+                .entrySet()
+                .stream()
+                .mapToInt(Multiset.Entry::getCount)
+                .max()
+                .orElseThrow();
     }
 
     /** Starts a program on all servers, and returns the time until the last address answers. */

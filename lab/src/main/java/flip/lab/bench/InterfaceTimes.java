@@ -49,6 +49,11 @@ final class InterfaceTimes {
                 flip.agents().socket(host.name()));
         time("`flip apply`, with one more address", "apply", "--yes", file.toString());
         time("`flip data add`", "data", "add", AddressPool.address(unused + 1));
+        timeDrain();
+    }
+
+    /** Times a drain of the first address's owner, and the undrain. */
+    void timeDrain() {
         String owner = pool.ownerOf(pool.addresses().get(0));
         time("`flip drain`", "drain", owner);
         time("`flip undrain`", "undrain", owner);

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
 
@@ -48,10 +49,8 @@ public final class ManyAddresses implements Callable<Integer> {
             Memory and processor are those of one idle server, %d s after the start. The commands that read run after the crash,
             and each time includes the start of the command. The web UI counts as painted when Chromium shows the first address.
 
-            With 5,000 addresses, a start or a drain keeps both shared cores busy for seconds. An agent or its driver can then fall behind by a whole lease, and the addresses are down until it has recovered.
-            Give such a cluster a longer `ping_timeout`, and try a drain before you rely on it.
-
-            Each figure is a median, and the number of runs is %d.""";
+            Each figure is the median of %d runs, except that the losses are a sum over %d runs.
+            Each of those is a first start, a drain and an undrain, while four other processes keep the processors busy.""";
 
     @Option(names = "--servers", paramLabel = "N", split = ",", description = "From 2 to 10. Default: 2,6.")
     private List<Integer> serverCounts = List.of(2, 6);
@@ -61,6 +60,9 @@ public final class ManyAddresses implements Callable<Integer> {
 
     @Option(names = "--runs", paramLabel = "N", description = "Runs of each size. Default: 3.")
     private int runs = 3;
+
+    @Option(names = "--busy-runs", paramLabel = "N", description = "Runs of a pair on a busy machine. Default: 5.")
+    private int busyRuns = 5;
 
     @Option(names = "--help", usageHelp = true, description = "Shows this help.")
     boolean help;
@@ -102,7 +104,11 @@ public final class ManyAddresses implements Callable<Integer> {
                 }
             }
         }
-        Scale.write(PART, ABOUT.formatted(AddressPool.SAMPLE_SIZE, SETTLE_TIME.toSeconds(), runs), markdown());
+        if (busyRuns > 0 && serverCounts.contains(2)) {
+            addressCounts.stream().filter(it -> it > 2).forEach(it -> attempt(new Size(2, it), this::measureLosses));
+        }
+        Scale.write(
+                PART, ABOUT.formatted(AddressPool.SAMPLE_SIZE, SETTLE_TIME.toSeconds(), runs, busyRuns), markdown());
         return failures.isEmpty() ? 0 : 1;
     }
 
@@ -118,7 +124,7 @@ public final class ManyAddresses implements Callable<Integer> {
     }
 
     private Optional<String> whyNot() {
-        if (runs < 1
+        if (runs < 0
                 || serverCounts.stream().anyMatch(it -> it < 2 || it > 10)
                 || addressCounts.stream().anyMatch(it -> it < 1 || it > AddressPool.MAX_ADDRESSES)) {
             return Optional.of("a number is out of range: see --help");
@@ -134,6 +140,7 @@ public final class ManyAddresses implements Callable<Integer> {
             add("first start: flip", size, pool.timeStart(flip::startAll));
             String owner = pool.ownerOf(pool.addresses().get(0));
             measureIdle("flip", size, () -> flip.footprint(owner));
+            add("most addresses on one server", size, "", pool.largestShare());
             add("crash: flip", size, pool.timeCrash(PoolAgents.TIMINGS.gossipInterval()));
             BenchFixture.letPass(IDLE_TIME.dividedBy(2));
             String successor = pool.ownerOf(pool.addresses().get(0));
@@ -153,6 +160,13 @@ public final class ManyAddresses implements Callable<Integer> {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private void measureLosses(Size size) {
+        int losses = IntStream.range(0, busyRuns)
+                .map(_ -> BusyPair.countLosses(size.addresses()))
+                .sum();
+        add("leases and drivers lost on a busy machine", size, "", losses);
     }
 
     private void measureGroups(Size size) {

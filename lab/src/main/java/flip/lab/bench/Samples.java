@@ -83,7 +83,7 @@ record Samples(String measure, String contender, String unit, List<Double> value
     }
 
     String medianWithUnit() {
-        return number(median()) + " " + unit;
+        return (number(median()) + " " + unit).strip();
     }
 
     /** Short text for the progress of the bench. */

@@ -44,8 +44,11 @@ final class Driver implements ResidentProgram {
     /** Further time that a late process gets for each entry, while it is at work. */
     private static final Duration GRACE_PER_ENTRY = Duration.ofMillis(2);
 
-    /** Time after a line of the process in which it counts as at work, because more lines may wait in the pipe. */
-    private static final Duration PROGRESS_TIME = Duration.ofMillis(50);
+    /**
+     * Time for which a process counts as at work after it has written a line, or was seen to compute. It may be waiting
+     * for a lock of the kernel, or its answer may be in the pipe.
+     */
+    private static final Duration PROGRESS_TIME = Duration.ofMillis(200);
 
     /** A request, and the word in {@code hello} by which a driver offers it. */
     private static final String SUSPEND = "suspend";
@@ -80,7 +83,7 @@ final class Driver implements ResidentProgram {
 
     private long leaseEndMillis;
     private boolean offersKernelLease;
-    private long lastAnswerNanos = System.nanoTime();
+    private long lastAtWorkNanos = System.nanoTime();
     private BooleanSupplier isAtWork = () -> false;
 
     /** Whether the present process can release a datum and keep its connections. */
@@ -377,7 +380,7 @@ final class Driver implements ResidentProgram {
 
     @Override
     public boolean onMessage(DriverMessage message, long nowNanos) {
-        lastAnswerNanos = nowNanos;
+        lastAtWorkNanos = nowNanos;
         if (message instanceof DriverMessage.Finished job) {
             Events.of(EventCode.JOB_FINISHED)
                     .with("system", job.system())
@@ -450,9 +453,15 @@ final class Driver implements ResidentProgram {
      * blocked gets no more time.
      */
     private Duration grace(long nowNanos) {
-        boolean isSpared = isAllUnderKernelLease()
-                && (nowNanos - lastAnswerNanos < PROGRESS_TIME.toNanos() || isAtWork.getAsBoolean());
-        return isSpared ? GRACE_PER_ENTRY.multipliedBy(fallback.countMaybeHeld()) : Duration.ZERO;
+        if (!isAllUnderKernelLease()) {
+            return Duration.ZERO;
+        }
+        if (isAtWork.getAsBoolean()) {
+            lastAtWorkNanos = nowNanos;
+        }
+        return nowNanos - lastAtWorkNanos < PROGRESS_TIME.toNanos()
+                ? GRACE_PER_ENTRY.multipliedBy(fallback.countMaybeHeld())
+                : Duration.ZERO;
     }
 
     private boolean isAllUnderKernelLease() {

@@ -3,6 +3,7 @@ package flip.agent.helper.net;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.sun.management.ThreadMXBean;
 import flip.agent.address.AddressSpec;
 import flip.agent.kernel.AddressKey;
 import flip.agent.kernel.ErrnoException;
@@ -14,6 +15,7 @@ import flip.agent.kernel.Rtnetlink;
 import flip.agent.kernel.Structs;
 import flip.membership.protocol.Moment;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,6 +81,23 @@ class AddressLifetimesTest {
         renewAndWait(5, 2);
 
         assertThat(kernel.changes).containsExactly("5: valid 42");
+    }
+
+    /** A takeover adds batch after batch, with renewals in between. The work is counted in allocated bytes. */
+    @Test
+    void aRenewalAfterANewAddressDoesNotSearchAllOthers() throws Exception {
+        manager.add(IntStream.range(0, 2000)
+                .mapToObj(it -> address("10.1." + it / 100 + "." + (1 + it % 100), true))
+                .toList());
+        renewAndWait(0, 2);
+        manager.add(List.of(address("10.2.0.1", true)));
+        Map<String, Moment> ends = Map.of("ip", kernel.now().plus(Duration.ofSeconds(3)));
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+
+        long before = threads.getCurrentThreadAllocatedBytes();
+        manager.renew(ends);
+
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(2000);
     }
 
     @Test

@@ -1,0 +1,38 @@
+package flip.lab.bench;
+
+import flip.lab.e2e.Daemon;
+import flip.lab.e2e.Repository;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/** Starts and drains a pair on a machine whose processors are busy, and counts what that costs. */
+final class BusyPair {
+    private static final int BUSY_PROCESSES = 4;
+    private static final Pattern LOSS =
+            Pattern.compile("no lease: this server cannot|driver ip_driver (does not answer|has ended)");
+
+    private BusyPair() {}
+
+    /** Returns how many leases and drivers a first start, a drain and an undrain lose. */
+    static int countLosses(int addresses) {
+        try (AddressPool pool = new AddressPool(2, addresses);
+                PoolAgents flip = new PoolAgents(pool, Repository.root(), false)) {
+            for (int i = 0; i < BUSY_PROCESSES; i++) {
+                // They end with the client's namespace.
+                Daemon.start(
+                        pool.lab().hosts().client(),
+                        List.of("sh", "-c", "while :; do :; done"),
+                        Map.of(),
+                        flip.agents().folder().resolve("busy.log"));
+            }
+            pool.timeStart(flip::startAll);
+            new InterfaceTimes(pool, flip, pool.servers().getFirst(), (_, _) -> {}).timeDrain();
+            List<String> losses = pool.servers().stream()
+                    .flatMap(it -> flip.agents().agent(it).lines(LOSS).stream())
+                    .toList();
+            losses.forEach(System.err::println);
+            return losses.size();
+        }
+    }
+}
