@@ -147,8 +147,7 @@ public final class Plan {
 
     /**
      * Returns the data that are new in this plan and belong to other servers. A person or another program may have put
-     * them on this host, so this server has to release them. A datum that gets a unit of systemd counts as new, because
-     * that unit may already run here.
+     * them on this host, so this server has to release them.
      *
      * @param foreign whether the host may have any configured data that flip did not acquire. If so, data that had no
      *     owner in the former plan count as new, too
@@ -158,16 +157,9 @@ public final class Plan {
                 .filter(placed -> placed.spec().servers().contains(self))
                 .filter(placed -> !placed.owners().isEmpty() && !placed.owners().contains(self))
                 .flatMap(placed -> placed.configuredData().stream())
-                .filter(datum -> former.lacksUnitOf(datum)
-                        || former.groupsWith(datum.name().datum()).stream()
-                                .allMatch(placed -> foreign && placed.owners().isEmpty()))
+                .filter(datum -> former.groupsWith(datum.name().datum()).stream()
+                        .allMatch(placed -> foreign && placed.owners().isEmpty()))
                 .collect(ImmutableList.toImmutableList());
-    }
-
-    private boolean lacksUnitOf(ConfiguredDatum datum) {
-        Optional<String> unit = datum.spec().unit();
-        return unit.isPresent()
-                && !unit.equals(find(datum.name()).flatMap(it -> it.spec().unit()));
     }
 
     /** Returns whether nobody has a group that the server could have. */

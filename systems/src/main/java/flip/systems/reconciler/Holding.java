@@ -51,8 +51,8 @@ public final class Holding {
     }
 
     /**
-     * The settings with which the datum was acquired. After a restart there may be several possible ones, and
-     * {@code down} then runs once for each.
+     * The settings with which the datum was acquired. After a restart, or with a unit that may have run before, there
+     * are several possible ones, and {@code down} then runs once for each.
      */
     private final ArrayDeque<ConfiguredDatum> variants;
 
@@ -273,6 +273,13 @@ public final class Holding {
         variants.add(configuredDatum);
         state = HoldingState.UNKNOWN;
         leasedUntil = Moment.NEVER;
+    }
+
+    /** Makes the release of a held datum run with these settings, too. */
+    void alsoRelease(ConfiguredDatum configuredDatum) {
+        if (variants.stream().noneMatch(variant -> variant.releasesLike(configuredDatum))) {
+            variants.add(configuredDatum);
+        }
     }
 
     /** Notes that a suspended address is about to linger. Another server owns it, and need not wait for this one. */

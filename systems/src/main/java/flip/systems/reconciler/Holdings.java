@@ -79,16 +79,36 @@ public final class Holdings {
 
     /** Adds a datum that somebody else may have put on this host, and that must be released. */
     void sweepForeign(ConfiguredDatum configuredDatum) {
-        // If the state file has no room for another configuration, the datum is skipped. A later scan of the host finds
-        // it again.
-        if (!isHeld(configuredDatum.name())
-                && configurationTexts.elementSet().size() < PossibleHoldings.MAX_PARTS - 2) {
+        if (!isHeld(configuredDatum.name()) && isRoomForSweep()) {
             for (int position = 0; position < configuredDatum.spec().steps().size(); position++) {
                 Holding holding = findOrAdd(configuredDatum, position);
                 holding.found(configuredDatum);
                 index(holding);
             }
         }
+    }
+
+    /** Adds the stop of a unit that somebody else may have started, even if the datum is held with other settings. */
+    void sweepForeignUnit(ConfiguredDatum configuredDatum) {
+        if (isRoomForSweep()) {
+            Holding last =
+                    findOrAdd(configuredDatum, configuredDatum.spec().steps().size() - 1);
+            unindex(last);
+            if (last.isHeld()) {
+                last.alsoRelease(configuredDatum);
+            } else {
+                last.found(configuredDatum);
+            }
+            index(last);
+        }
+    }
+
+    /**
+     * If the state file has no room for another configuration, a sweep is skipped. A later scan of the host finds the
+     * datum again.
+     */
+    private boolean isRoomForSweep() {
+        return configurationTexts.elementSet().size() < PossibleHoldings.MAX_PARTS - 2;
     }
 
     void noForeign() {

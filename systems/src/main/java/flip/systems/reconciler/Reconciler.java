@@ -71,6 +71,7 @@ public final class Reconciler {
     private final LingeringStop lingeringStop;
     private final PausedHoldings pausedHoldings;
     private final ShrunkenGroups shrunkenGroups;
+    private final ForeignUnits foreignUnits;
     private final Releaser releaser;
     private final Acquirer acquirer;
     private final ConflictResolver conflictResolver;
@@ -123,6 +124,7 @@ public final class Reconciler {
         kept = new KeptConnections(desiredState, holdings, runs, lingering, lastWill, actions);
         pausedHoldings = new PausedHoldings(desiredState, holdings, actions);
         shrunkenGroups = new ShrunkenGroups(desiredState, holdings);
+        foreignUnits = new ForeignUnits(desiredState, holdings);
         releaser =
                 new Releaser(self, desiredState, holdings, rollbacks, runs, lingering, kept, pausedHoldings, actions);
         settlement = new Settlement(desiredState, holdings);
@@ -204,6 +206,7 @@ public final class Reconciler {
         }
         pendingGroups.planned(now, plan);
         holdings.planned(plan);
+        foreignUnits.planned(before);
         rollbacks.planned(before, plan);
         releaser.planned(before, plan);
         acquirer.planned();
@@ -306,6 +309,7 @@ public final class Reconciler {
             lastWill.failed(run.resourceAgent());
         }
         unreleased.runEnded(run, runOutcome);
+        foreignUnits.runEnded(run, runOutcome);
         results.runEnded(now, run, ended.position(), runOutcome);
     }
 

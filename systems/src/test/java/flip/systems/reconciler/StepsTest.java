@@ -142,6 +142,71 @@ class StepsTest {
     }
 
     @Test
+    void aFormerOwnerStopsItsCopyOfAUnitThatIsAddedInTheMoveBeforeItSettles() {
+        install(1, address(1, "a", Optional.empty()));
+        stage.reconcile();
+        stage.acquires("1 DRIVER");
+
+        install(2, address(2, "b", Optional.of("app.service")));
+
+        assertThat(runs(stage.reconcile())).containsExactly("down 1 DRIVER", "down 1 JOB");
+        assertThat(stage.releases("1 DRIVER")).doesNotContain("settle 2");
+        assertThat(stage.releases("1 JOB")).contains("settle 2");
+    }
+
+    @Test
+    void aFormerOwnerStopsBothUnitsIfTheMoveReplacesOne() {
+        install(1, address(1, "a", Optional.of("old.service")));
+        stage.reconcile();
+        stage.acquires("1 DRIVER");
+        stage.acquires("1 JOB");
+
+        install(2, address(2, "b", Optional.of("app.service")));
+
+        assertThat(runs(stage.reconcile())).containsExactly("down 1 JOB");
+        assertThat(stage.lastRun.unit()).contains("old.service");
+        assertThat(runs(stage.releases("1 JOB"))).containsExactly("down 1 JOB");
+        assertThat(stage.lastRun.unit()).contains("app.service");
+        assertThat(runs(stage.releases("1 JOB"))).containsExactly("down 1 DRIVER");
+        assertThat(stage.releases("1 DRIVER")).contains("settle 2");
+    }
+
+    @Test
+    void anOwnerThatLosesTheAddressBeforeItHasAdoptedTheUnitStopsItsCopy() {
+        install(1, address(1, "a", Optional.empty()));
+        stage.reconcile();
+        stage.acquires("1 DRIVER");
+        install(2, address(2, "a", Optional.of("app.service")));
+        stage.reconcile();
+
+        install(3, address(3, "b", Optional.of("app.service")));
+
+        assertThat(runs(stage.reconcile())).containsExactly("down 1 JOB");
+        assertThat(stage.releases("1 DRIVER")).doesNotContain("settle 3");
+        assertThat(stage.releases("1 JOB")).contains("settle 3");
+    }
+
+    @Test
+    void aUnitThatWasAdoptedAndReleasedIsNotStoppedAgainInAMove() {
+        install(1, address(1, "a", Optional.empty()));
+        stage.reconcile();
+        stage.acquires("1 DRIVER");
+        install(2, address(2, "a", Optional.of("app.service")));
+        stage.reconcile();
+        stage.releases("1 DRIVER");
+        stage.acquires("1 DRIVER");
+        stage.acquires("1 JOB");
+        stage.reconciler.reported(stage.now(), new Event.Failed("ip", "1", Step.JOB, "it has crashed"));
+        stage.reconcile();
+        stage.leasedUntil(stage.now());
+        stage.releases("1 JOB");
+
+        install(3, address(3, "b", Optional.of("app.service")));
+
+        assertThat(runs(stage.reconcile())).doesNotContain("down 1 JOB");
+    }
+
+    @Test
     void theOwnerStartsAnAddedUnitOnlyOnceTheStandbyHasSettled() {
         install(1, address(1, "a", Optional.empty()));
         stage.reconcile();
