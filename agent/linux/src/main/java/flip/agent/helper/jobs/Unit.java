@@ -272,7 +272,10 @@ final class Unit {
         Threads.POOL.execute(() -> {
             try {
                 result.complete(task.call());
-            } catch (IOException | RuntimeException e) {
+            } catch (IOException e) {
+                result.completeExceptionally(e);
+            } catch (RuntimeException e) {
+                Threads.report(e);
                 result.completeExceptionally(e);
             }
             wake.run();

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -141,10 +142,18 @@ final class Units {
                 isDue |= healthOf(unit.spec()).isPollDue(unit.processList(), now);
             }
             if (isDue) {
-                poll = Threads.supplyAsync(() -> observe(running)).exceptionally(_ -> List.of());
+                poll = startPoll(() -> observe(running));
                 Threads.reportIfFails(poll.thenRun(wake));
             }
         }
+    }
+
+    /** A poll that throws observes nothing, because the end of this process would stop every unit and job. */
+    static <T> CompletableFuture<List<T>> startPoll(Supplier<List<T>> observe) {
+        return Threads.supplyAsync(observe).exceptionally(failure -> {
+            Threads.report(failure);
+            return List.of();
+        });
     }
 
     private UnitHealth healthOf(UnitSpec spec) {
