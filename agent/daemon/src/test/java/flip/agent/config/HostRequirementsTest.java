@@ -1,10 +1,12 @@
 package flip.agent.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import flip.agent.config.host.HostRequirements;
 import flip.agent.config.json.Problem;
+import flip.agent.unit.Systemctl;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InterfaceAddress;
@@ -13,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -47,6 +50,26 @@ class HostRequirementsTest {
                 .singleElement()
                 .asString()
                 .contains("flip.json:4:", "is the broadcast address");
+    }
+
+    @Test
+    void aHostWithoutSystemdIsToldHowToCheckTheFileOfAnother(@TempDir Path folder) throws IOException {
+        assumeFalse(Systemctl.isAvailable(), "this host runs systemd");
+        String text = """
+                {"key": "a-key-that-is-long-enough",
+                 "servers": {"web1": {"ip": "127.0.0.1", "port": 2200, "systems": ["app"]}},
+                 "cluster": {"system": {"app": {"unit": "app.service"}}}}
+                """;
+        Path file = Files.writeString(folder.resolve("flip.json"), text);
+
+        List<Problem> problems = HostRequirements.of(
+                file, Fixtures.accepted(text, new LocalIdSource.Anyone()), (kind, name) -> Optional.empty());
+
+        assertThat(problems)
+                .map(Problem::line)
+                .singleElement()
+                .asString()
+                .contains("does not run systemd", "--offline");
     }
 
     @ParameterizedTest

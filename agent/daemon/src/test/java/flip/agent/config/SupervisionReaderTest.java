@@ -51,6 +51,8 @@ class SupervisionReaderTest {
         'health': [{'tcp': 'x:1', 'user': 'www'}]   # nothing here would run as this user
         'check': {'process': 'x'}                   # needs either "http" or "tcp"
         'check': {'tcp': 'x:1', 'http': 'http://x'} # needs either "http" or "tcp"
+        'check': 'http://127.0.0.1/'                # {"http": "http://127.0.0.1:8080/health"}
+        'check': [{'tcp': 'x:1'}]                   # one object, without the brackets of a list
         'check': {'tcp': 'x'}                       # Write a host and a port
         'check': {'tcp': 'x:1', 'status': 200}      # applies only to an "http" check
         'check': {'tcp': 'x:1', 'fall': 3}          # "fall" is not a setting of "check"

@@ -1,5 +1,6 @@
 package flip.agent.unit;
 
+import flip.agent.os.ShellQuoting;
 import flip.agent.process.Cgroup;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -82,8 +83,12 @@ public final class UnitInspector {
 
     static Optional<String> whyNotStartable(String name, UnitProperties unit) {
         if (!unit.get("LoadState").equals("loaded")) {
-            return Optional.of("systemd cannot load %s (%s): install the unit, or correct its name"
-                    .formatted(name, unit.get("LoadState")));
+            String remedy = switch (unit.get("LoadState")) {
+                case "not-found" -> "install the unit, or correct its name";
+                case "masked" -> "run `systemctl unmask " + ShellQuoting.quoted(name) + "`";
+                default -> "correct what `systemctl status " + ShellQuoting.quoted(name) + "` reports";
+            };
+            return Optional.of("systemd cannot load %s (%s): %s".formatted(name, unit.get("LoadState"), remedy));
         }
         return unit.get("Id").equals(name)
                 ? Optional.empty()
@@ -104,8 +109,8 @@ public final class UnitInspector {
             return missing;
         }
         if (unit.get("UnitFileState").startsWith("enabled")) {
-            return Optional.of("%s is enabled, so every server would start it at boot: run `systemctl disable %1$s`"
-                    .formatted(name));
+            return Optional.of("%s is enabled, so every server would start it at boot: run `systemctl disable %s`"
+                    .formatted(name, ShellQuoting.quoted(name)));
         }
         if (isStartedAtBoot(name)) {
             return Optional.of("%s would start at boot on every server, because of %s: remove that dependency"

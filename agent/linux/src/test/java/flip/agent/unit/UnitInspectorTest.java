@@ -40,6 +40,8 @@ class UnitInspectorTest {
     @ParameterizedTest
     @CsvSource(textBlock = """
             LoadState=not-found,        install the unit
+            LoadState=masked,           systemctl unmask app.service
+            LoadState=bad-setting,      systemctl status app.service
             Id=real.service,            only an alias
             UnitFileState=enabled,      systemctl disable app.service
             WantedBy=multi-user.target, would start at boot

@@ -36,7 +36,8 @@ final class HostCheck {
     @SuppressWarnings("MixedMutabilityReturnType")
     List<Finding> findings() throws SocketException {
         if (systems.isEmpty()) {
-            return List.of(Finding.ok("privileges", "flip adds no address on this server, so any user will do"));
+            return List.of(Finding.ok(
+                    "privileges", "flip adds no address on this server, so it needs no privileges for that"));
         }
         List<Finding> findings = new ArrayList<>();
         findings.add(privileges());

@@ -318,8 +318,8 @@ public final class InitCommand implements Callable<Integer> {
             throw refused("--unit needs the full name of one service, as in worker.service or worker@mail.service");
         }
         if (!checkUrl.isEmpty()) {
-            throw refused(
-                    "--check would fail on every standby, because the unit runs only on the owner: leave it out, and add a \"check\" to the file");
+            throw refused("--check would fail on every standby, because the unit runs only on the owner: leave it out,"
+                    + " and write \"check\": {\"http\": \"URL\"} beside \"unit\" in the file");
         }
     }
 

@@ -89,6 +89,14 @@ class DoctorCommandTest {
     }
 
     @Test
+    void aServerWithAUnitIsNotToldThatAnyUserWillDo() throws IOException {
+        Ended ended = doctor(file("\"unit\": \"flip-test.service\"", "{}"));
+
+        assertThat(ended.about("unit of ip").level()).isEqualTo(Level.FAIL);
+        assertThat(ended.findings()).noneMatch(each -> each.found().contains("any user will do"));
+    }
+
+    @Test
     void anAgentThatRanHereAndDoesNotAnswerIsAWarning() throws IOException {
         Files.createFile(folder.resolve("data/events"));
 

@@ -115,7 +115,7 @@ class InitCommandTest {
     void aUnitIsRefusedWhereItCannotWork() {
         assertThat(init(SERVERS + " --unit worker").failure()).contains("full name");
         assertThat(init(SERVERS + " --unit a.service --check http://127.0.0.1/").failure())
-                .contains("every standby");
+                .contains("every standby", "\"check\": {\"http\": ");
         assertThat(init(PAIR + " --unit a.service --witness gateway=10.0.0.254").failure())
                 .contains("storage witness");
     }

@@ -14,6 +14,7 @@ import flip.agent.config.value.WrittenCluster.WrittenCheck;
 import flip.agent.config.value.WrittenCluster.WrittenSystem;
 import flip.agent.os.FileAccess;
 import flip.agent.os.Interfaces;
+import flip.agent.unit.Systemctl;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.DatumName;
@@ -126,7 +127,11 @@ public final class HostRequirements {
                     .serviceCheck()
                     .ifPresent(it -> checkCaFile(it, system.positions().of("check")));
             if (system.spec().unit().isPresent()) {
-                report(system.positions().of("unit"), UnitRequirements.faultOfUnits(system.spec()));
+                String remedy = Systemctl.isAvailable()
+                        ? ""
+                        : "If the file is for another host, check it with `flip validate --offline`.";
+                UnitRequirements.faultOfUnits(system.spec())
+                        .ifPresent(it -> problems.error(system.positions().of("unit"), it, remedy));
             }
         }
         for (Located<Program> it : programs) {

@@ -105,7 +105,7 @@ final class ResourceAgentReader {
     private String script(String key, String verb) {
         String alternative = isDriver() || hasJob()
                 ? "\"/bin/true\" if there is nothing to do."
-                : "a \"driver\" in place of \"alive\" and \"down\".";
+                : "a \"driver\", \"unit\" or \"run\" in place of \"alive\" and \"down\".";
         fields.require(key, "Write the name of the script that " + verb + " an address, or " + alternative);
         String name = name(key, "Write the name of a script.");
         if (isDriver() && AddressTools.contains(name)) {

@@ -48,7 +48,7 @@ final class SupervisionReader {
                         failback(),
                         Optional.empty()),
                 new Supervision.Verification(
-                        serviceCheck.isPresent() ? Program.NONE : ProgramReader.read(fields, "check"),
+                        serviceCheck.isPresent() ? Program.NONE : checkProgram(),
                         serviceCheck.flatMap(new HealthCheckReader(fields)::readServiceCheck),
                         fields.duration("check_interval", MIN_DURATION)
                                 .orElse(defaults.verification().interval()),
@@ -69,6 +69,23 @@ final class SupervisionReader {
                                 serviceCheck.isPresent() ? List.of("alive", "run") : List.of("alive", "check", "run"))),
                 fields.duration("linger", Duration.ZERO).orElse(defaults.linger()));
         return follow(kind).map(written::following).orElse(written);
+    }
+
+    /** Explains the forms of {@code health} and of {@code flip init --check}, which people also try here. */
+    private Program checkProgram() {
+        Optional<Json> value = fields.object().find("check");
+        boolean isUrl = value.flatMap(Json::scalar)
+                .filter(it -> it.matches("(?i)(https?|tcp)://.*"))
+                .isPresent();
+        if (isUrl || fields.object().items("check").stream().anyMatch(Json.ObjectNode.class::isInstance)) {
+            fields.refuse(
+                    "check",
+                    "a check that asks the service must be one object"
+                            + (isUrl ? "" : ", without the brackets of a list"),
+                    "Write {\"http\": \"http://127.0.0.1:8080/health\"} or {\"tcp\": \"127.0.0.1:8080\"}.");
+            return Program.NONE;
+        }
+        return ProgramReader.read(fields, "check");
     }
 
     private Optional<String> unit() {

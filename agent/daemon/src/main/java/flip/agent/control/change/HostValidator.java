@@ -137,13 +137,17 @@ public record HostValidator(
     /** A system whose units and guard stay as they are may keep its fault, so that it blocks no other change. */
     private List<String> newUnitFaults(ClusterSpec before, ClusterSpec next) {
         List<SystemSpec> known = UnitRequirements.systems(before, self());
-        return UnitRequirements.systems(next, self()).stream()
+        List<SystemSpec> changed = UnitRequirements.systems(next, self()).stream()
                 .filter(system -> known.stream().noneMatch(it -> coversUnitsOf(it, system)))
-                .flatMap(system -> allowlist
-                        .whyUnitIsNotOffered(system.unit().orElseThrow(), _ -> {})
-                        .or(() -> UnitRequirements.fault(system))
-                        .stream())
                 .toList();
+        // One copy of the file repairs this for all units, and a refusal has room for only a few sentences.
+        return changed.stream()
+                .flatMap(system -> allowlist.whyUnitIsNotOffered(system.unit().orElseThrow(), _ -> {}).stream())
+                .findFirst()
+                .map(List::of)
+                .orElseGet(() -> changed.stream()
+                        .flatMap(it -> UnitRequirements.fault(it).stream())
+                        .toList());
     }
 
     private static boolean coversUnitsOf(SystemSpec known, SystemSpec next) {

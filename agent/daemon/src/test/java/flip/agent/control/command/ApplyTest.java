@@ -394,6 +394,15 @@ class ApplyTest {
     }
 
     @Test
+    void aFileThatWasNotCopiedIsReportedOnceForAllItsUnits() {
+        String file = FILE.replace("'alive': 'up', 'down': 'down'", "'unit': 'worker@.service'")
+                .replace("'driver'", "'unit': 'app@.service', 'driver'");
+        cluster.versions.put(new ServerId("d"), new AgentVersion(3, "3.0.0"));
+
+        assertThatThrownBy(() -> apply(file, true)).message().containsOnlyOnce("copy the current file there");
+    }
+
+    @Test
     void anAddressWithAZoneNeedsAllServersToBeUpgraded() {
         String file = FILE.replace("'10.0.0.50',", "'10.0.0.50', 'fe80::1%lo/64',");
         ServerId withoutSystem = new ServerId("d");
