@@ -301,7 +301,7 @@ class CommandsTest {
 
         assertThat(ended.code()).isEqualTo(ExitCode.NO_AGENT);
         assertThat(ended.err().lines()).hasSize(1);
-        assertThat(ended.err()).contains("no agent answers at", "none.sock", "flip agent");
+        assertThat(ended.err()).contains("no agent answers at", "none.sock", "flip agent", "journalctl -u flip");
     }
 
     @Test

@@ -9,6 +9,10 @@ public final class Remedies {
             "flip also runs `down` when it starts, in case something was left behind,"
                     + " so the script must exit with 0 when there is nothing to stop. Repair it, and flip tries again by itself.";
 
+    /** The remedy of {@link ProblemCode#SCRIPT_FAILED} for a unit of systemd, whose output is not in flip's log. */
+    public static final String FAILED_UNIT =
+            "Find the cause in the unit's journal, with `journalctl -u`, and repair it. flip tries again by itself.";
+
     /** Says how to make a role check safe, in the same words for a file and for a running cluster. */
     public static final String UNSAFE_ROLE_CHECK =
             "Beside the role check, add an ordinary check that passes only while the service answers requests, such"

@@ -7,6 +7,7 @@ import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
 import flip.membership.protocol.Witness;
+import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.failover.Delay;
 import flip.systems.failover.Downtime;
@@ -118,8 +119,8 @@ final class FailoverTexts {
                 "Most of the downtime passed before the fault was confirmed and another server was healthy. A health"
                         + " check confirms a fault sooner with a lower `interval` or `fall`.";
             case RELEASE ->
-                "Most of the downtime was the release on the former owner. To shorten it, make `down` faster, or"
-                        + " raise `parallel` if there are many addresses.";
+                "Most of the downtime was the release on the former owner. To shorten it, "
+                        + speedAdvice(record.system(), "down", "stop");
             case FENCE ->
                 "Most of the downtime was spent in `fence` and `alive`. The setting fence_timeout limits how long"
                         + " flip waits for the fencing.";
@@ -130,12 +131,18 @@ final class FailoverTexts {
                                 Guarantees.guardAdvice(
                                         record.system().name(), record.system().guard()));
             case ACQUISITION ->
-                "Most of the downtime was the takeover on the new owner. To shorten it, make `alive` faster, or raise"
-                        + " `parallel` if there are many addresses.";
+                "Most of the downtime was the takeover on the new owner. To shorten it, "
+                        + speedAdvice(record.system(), "alive", "start");
             case RETRIES ->
                 "flip first had to notice the failure, and may have retried on the former owner. With a lower"
                         + " `check_interval`, `retries` or `retry_delay`, it gives up there sooner.";
         };
+    }
+
+    private static String speedAdvice(SystemSpec system, String script, String verb) {
+        return system.has(Step.JOB) && !system.has(Step.SCRIPTS)
+                ? "make the %s %s faster.".formatted(system.unit().isPresent() ? "unit" : "job", verb)
+                : "make `%s` faster, or raise `parallel` if there are many addresses.".formatted(script);
     }
 
     private static String quorumAdvice(Witness witness) {

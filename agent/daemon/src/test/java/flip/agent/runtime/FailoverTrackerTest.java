@@ -84,6 +84,18 @@ class FailoverTrackerTest {
         assertThat(standby.only().advice()).contains("ping_timeout");
     }
 
+    @ParameterizedTest
+    @CsvSource({"2000, 30, make the unit stop faster", "30, 2000, make the unit start faster"})
+    void aSlowUnitIsNotCalledAScript(int stopMillis, int startMillis, String advice) {
+        TrackedCluster units = TrackedCluster.withUnit();
+        units.server("a").downTime = Duration.ofMillis(stopMillis);
+        units.server("b").aliveTime = Duration.ofMillis(startMillis);
+
+        units.order(Order.Kind.DRAIN, "a");
+
+        assertThat(units.server("b").only().advice()).contains(advice);
+    }
+
     @Test
     void theWaitForTheGuardOfASystemIsNamedWhileItLastsAndAfterwards() {
         TrackedCluster guarded = new TrackedCluster(1, ", \"guard\": \"4 s\"");

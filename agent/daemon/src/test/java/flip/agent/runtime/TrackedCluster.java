@@ -131,6 +131,14 @@ public final class TrackedCluster {
         return cluster;
     }
 
+    /** Forms a cluster with one unit of systemd. */
+    static TrackedCluster withUnit() {
+        return new TrackedCluster(
+                CONFIGURATION.replace("\"alive\": \"alive\", \"down\": \"/bin/true\"", "\"unit\": \"app.service\""),
+                1,
+                "");
+    }
+
     /** Forms the racks a1, a2 and b1, b2, with the arbiter c. Each server holds two addresses and one job. */
     public static TrackedCluster racks() {
         return new TrackedCluster(RACKS, 4, "");

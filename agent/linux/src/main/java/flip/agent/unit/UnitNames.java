@@ -2,6 +2,7 @@ package flip.agent.unit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import flip.agent.os.ShellQuoting;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
 
@@ -31,6 +32,11 @@ public final class UnitNames {
     /** Returns the instance of a template for an entry of {@code data}. Any other unit stands for itself. */
     public static String instantiate(String name, String datum) {
         return isTemplate(name) ? name.replace("@", "@" + escape(datum)) : name;
+    }
+
+    /** Returns the advice to read the journal of a unit, because flip's log has none of its output. */
+    public static String seeJournal(String name) {
+        return "see `journalctl -u " + ShellQuoting.quoted(name) + "`";
     }
 
     /** Escapes a text as systemd-escape(1) does. */

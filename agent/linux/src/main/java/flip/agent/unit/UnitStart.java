@@ -1,5 +1,6 @@
 package flip.agent.unit;
 
+import com.google.common.base.CharMatcher;
 import com.google.common.collect.Comparators;
 import com.google.common.util.concurrent.Uninterruptibles;
 import flip.agent.os.Threads;
@@ -56,7 +57,10 @@ public final class UnitStart {
                 Systemctl.start(unit);
                 return unit;
             } catch (IOException e) {
-                throw new UncheckedIOException(e);
+                // systemctl's own advice is in its second line, which the message lacks.
+                throw new UncheckedIOException(
+                        new IOException(CharMatcher.is('.').trimTrailingFrom(String.valueOf(e.getMessage())) + ": "
+                                + UnitNames.seeJournal(unit)));
             }
         });
         while (!awaitEnd(start, Comparators.max(queueTimeout, MIN_QUEUE_TIMEOUT))) {
@@ -68,7 +72,7 @@ public final class UnitStart {
         UnitProperties state = Systemctl.show(unit, "ActiveState,SubState,Result," + UnitCgroups.PROPERTIES);
         if (!state.isActive()) { // systemctl also succeeds if a condition of the unit is not met.
             throw new IOException(
-                    "%s is %s after its start: see `journalctl -u %1$s`".formatted(unit, state.describe()));
+                    "%s is %s after its start: %s".formatted(unit, state.describe(), UnitNames.seeJournal(unit)));
         }
         return UnitCgroups.of(state);
     }

@@ -348,7 +348,8 @@ public final class AdminClient {
         String remedy = isForbidden
                 ? "do this as root, or as the user that the agent runs as"
                 : "run `systemctl restart flip`, which also replaces a hung agent, or start one with"
-                        + " `flip agent`; if it uses another socket, name that with -s";
+                        + " `flip agent`; if it has ended by itself, `journalctl -u flip` says why;"
+                        + " if it uses another socket, name that with -s";
         String fault = isForbidden ? "permission denied for the agent's socket " : "no agent answers at ";
         return new CliException(ExitCode.NO_AGENT, fault + socket + " (" + what + "): " + remedy, !isForbidden);
     }

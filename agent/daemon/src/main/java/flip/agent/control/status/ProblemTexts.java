@@ -446,8 +446,9 @@ final class ProblemTexts {
                         .with("partial", true);
             default ->
                 ofDatum(finding, where + owner + " has not acquired it yet")
-                        .withRemedy("If this lasts, read the log on " + owner
-                                + " to see why its driver or `alive` script is slow or fails.");
+                        .withRemedy("If this lasts, read the log on " + owner + " to see why "
+                                + (isOnlyJob(finding) ? "the start" : "its driver or `alive` script")
+                                + " is slow or fails.");
         };
     }
 
@@ -494,11 +495,12 @@ final class ProblemTexts {
 
     private Problem failed(Finding finding) {
         DatumStatus here = here(finding);
-        String step = here.failedRelease() == FailedRelease.NONE ? pendingStep(here) : "`down` script";
-        String message = "the %s of %s failed here %d %s%s"
+        boolean isStart = here.failedRelease() == FailedRelease.NONE;
+        boolean isOnlyJob = isStart && isOnlyJob(finding);
+        String step = isOnlyJob ? "job" : isStart ? pendingStep(here) : "`down` script";
+        String message = "%s failed here %d %s%s"
                 .formatted(
-                        step,
-                        describe(name(finding)),
+                        (isOnlyJob ? "" : "the " + step + " of ") + describe(name(finding)),
                         here.failures(),
                         here.failures() == 1 ? "time" : "times",
                         here.lastFailure().map(why -> ": " + why).orElse(""));
@@ -509,7 +511,18 @@ final class ProblemTexts {
                                                 .noneMatch(it -> it.server().equals(self)
                                                         && it.name().equals(name(finding)))
                                 ? Remedies.FAILED_CLEANUP
-                                : Remedies.ofFailed(step));
+                                : step.equals("job") && hasUnit(finding)
+                                        ? Remedies.FAILED_UNIT
+                                        : Remedies.ofFailed(step));
+    }
+
+    private boolean isOnlyJob(Finding finding) {
+        return resources.get(finding.system()) == Resource.JOB;
+    }
+
+    private boolean hasUnit(Finding finding) {
+        return agent.systems().stream()
+                .anyMatch(it -> it.name().equals(finding.system()) && it.unit().isPresent());
     }
 
     private Problem unreleased(Finding finding) {

@@ -476,6 +476,27 @@ class StatusReportBuilderTest {
                 .contains("the script of ip/10.0.0.1 failed here 2 times: exit code 3");
     }
 
+    @ParameterizedTest
+    @CsvSource({"unit, app.service, the unit's journal", "run, worker, the output of the job"})
+    void aJobThatFailsIsNotCalledAScript(String key, String value, String remedy) {
+        systems = new AgreedSpecReader(SELF)
+                .read("""
+                        {"servers": {"flip": {"ip": "127.0.0.1", "port": 1, "systems": ["ip"]}},
+                         "cluster": {"system": {"ip": {"%s": "%s", "data": ["10.0.0.1"]}}}}
+                        """.formatted(key, value))
+                .systems()
+                .values()
+                .asList();
+        here = new DatumStatus(HoldingState.FAILED, 2, Optional.of("it has ended"), false, ImmutableSortedMap.of());
+
+        assertThat(report().problems())
+                .anySatisfy(it -> {
+                    assertThat(it.message()).isEqualTo("job ip/10.0.0.1 failed here 2 times: it has ended");
+                    assertThat(it.remedy()).contains(remedy);
+                })
+                .noneMatch(it -> it.remedy().contains("script"));
+    }
+
     @Test
     void everyServerTellsWhichServerIsNotGivenADatum() {
         exclusions = ImmutableSortedSet.of(new Exclusion(OTHER, "ip", "group"));

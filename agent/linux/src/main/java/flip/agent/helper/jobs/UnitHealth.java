@@ -1,6 +1,7 @@
 package flip.agent.helper.jobs;
 
 import com.google.common.primitives.Longs;
+import flip.agent.unit.UnitNames;
 import flip.agent.unit.UnitProperties;
 import flip.membership.protocol.Moment;
 import java.time.Duration;
@@ -23,6 +24,8 @@ final class UnitHealth {
 
     /** Longest time between two polls, for a change that leaves the processes as they are. */
     private static final Duration STEADY_POLL_PERIOD = Duration.ofSeconds(3);
+
+    private static final String DISABLE_ADVICE = ", but only `flip disable` keeps it stopped";
 
     private String processList = "";
     private Moment pollAt = Moment.NEVER;
@@ -63,16 +66,17 @@ final class UnitHealth {
             resetAt = now.plus(RESET_AFTER);
             waitingSince = Moment.FOREVER;
             if (crashes > spec.retries()) {
-                return Optional.of(
-                        "%s keeps failing, and systemd has restarted it %d times".formatted(spec.name(), crashes));
+                return Optional.of("%s keeps failing, and systemd has restarted it %d times: %s"
+                        .formatted(spec.name(), crashes, UnitNames.seeJournal(spec.name())));
             }
         }
         if (hasStopJob) {
-            return Optional.of("something other than flip is stopping " + spec.name());
+            return Optional.of("something other than flip is stopping " + spec.name() + DISABLE_ADVICE);
         }
         boolean isEnding = !hasJob && state.get("ActiveState").equals("deactivating");
         if ((!hasJob && state.isStopped()) || (isEnding && state.get("Restart").equals("no"))) {
-            return Optional.of(spec.name() + " is " + state.describe());
+            return Optional.of(spec.name() + " is " + state.describe()
+                    + (state.isFailed() ? ": " + UnitNames.seeJournal(spec.name()) : DISABLE_ADVICE));
         }
         boolean isWaiting =
                 isEnding || state.isStopped() || state.get("SubState").startsWith("auto-restart");

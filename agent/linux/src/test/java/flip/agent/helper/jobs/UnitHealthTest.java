@@ -51,6 +51,15 @@ class UnitHealthTest {
     }
 
     @Test
+    void aFailureSaysWhereToLookAndHowToKeepTheUnitStopped() {
+        assertThat(observe(1, "ActiveState=failed").orElseThrow())
+                .contains("`journalctl -u app.service`")
+                .doesNotContain("flip disable");
+        assertThat(observe(2, "ActiveState=inactive").orElseThrow()).contains("`flip disable`");
+        assertThat(restarted(3, 3).orElseThrow()).contains("keeps failing", "`journalctl -u app.service`");
+    }
+
+    @Test
     void systemdIsAskedSeldomWhileAnActiveUnitKeepsItsProcesses() {
         assertThat(isPollDue(1, "40")).isTrue();
         assertThat(observe(1, "ActiveState=active")).isEmpty();
