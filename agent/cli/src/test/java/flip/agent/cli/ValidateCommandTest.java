@@ -1,8 +1,10 @@
 package flip.agent.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import flip.agent.unit.Systemctl;
 import flip.systems.catalog.ClusterSpec;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -168,6 +170,18 @@ class ValidateCommandTest {
 
         assertThat(ended.code()).isEqualTo(1);
         assertThat(ended.said()).contains("flip.json:4:", "has no file");
+    }
+
+    @Test
+    void aHostWithoutSystemdIsToldHowToCheckTheFileOfAnother(@TempDir Path folder) throws IOException {
+        assumeFalse(Systemctl.isAvailable(), "this host runs systemd");
+        Path file = Files.writeString(folder.resolve("flip.json"), """
+                {"key": "a-key-that-is-long-enough",
+                 "servers": {"web1": {"ip": "127.0.0.1", "port": 2200, "systems": ["app"]}},
+                 "cluster": {"system": {"app": {"unit": "app.service"}}}}
+                """);
+
+        assertThat(validate(file).said()).contains("does not run systemd", "--offline");
     }
 
     @Test

@@ -17,6 +17,7 @@ import flip.agent.config.value.WrittenCluster.WrittenCheck;
 import flip.agent.config.value.WrittenCluster.WrittenSystem;
 import flip.agent.os.FileAccess;
 import flip.agent.os.Interfaces;
+import flip.agent.unit.Systemctl;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
@@ -92,7 +93,13 @@ public final class FileOnHost {
         for (HostFault fault : faults) {
             SourcePosition position = positions(fault, addresses).findFirst().orElse(SourcePosition.WHOLE);
             if (fault.isError()) {
-                located.error(position, fault.sentence(), "");
+                boolean lacksSystemd = fault.kind() == HostFault.Kind.UNIT && !Systemctl.isAvailable();
+                located.error(
+                        position,
+                        fault.sentence(),
+                        lacksSystemd
+                                ? "If the file is for another host, check it with `flip validate --offline`."
+                                : "");
             } else {
                 located.warning(position, fault.sentence(), "");
             }

@@ -85,9 +85,15 @@ public record HostValidator(
                 .newErrors(before, next).stream()
                         .filter(it -> it.kind().blocksChange())
                         .toList();
+        // The faults of units mostly share one remedy, and a refusal has room for only a few sentences.
+        List<HostFault> furtherUnits = errors.stream()
+                .filter(it -> it.kind() == HostFault.Kind.UNIT)
+                .skip(1)
+                .toList();
         return errors.isEmpty()
                 ? Optional.empty()
                 : Optional.of(HostFault.abridged(errors).stream()
+                        .filter(it -> !furtherUnits.contains(it))
                         .map(HostFault::sentence)
                         .distinct()
                         .collect(joining("; ", "is refused by " + self() + ", and nothing changes: ", "")));
