@@ -72,6 +72,7 @@ final class StatusMonitor implements SimHost.Listener, SimAlerts.Peers {
     private final Supplier<ClusterSpec> document;
     private final Mailbox mailbox;
     private final DowntimeMonitor downtimes;
+    private final ArrivalMonitor arrivals;
     private final ImmutableMap<SimHost, SimAlerts> agents;
     private final Map<DatumName, Duration> unservedSince = new TreeMap<>();
     private final Map<DatumName, Owner> owners = new TreeMap<>();
@@ -103,6 +104,7 @@ final class StatusMonitor implements SimHost.Listener, SimAlerts.Peers {
         mailbox = new Mailbox(cluster);
         agents = Maps.toMap(cluster.hosts(), it -> new SimAlerts(it, cluster.simulation(), mailbox, this));
         downtimes = new DowntimeMonitor(cluster);
+        arrivals = new ArrivalMonitor(cluster);
         cluster.hosts().forEach(it -> it.listen(this));
         cluster.simulation().after(0, this::sample);
     }
@@ -125,9 +127,10 @@ final class StatusMonitor implements SimHost.Listener, SimAlerts.Peers {
         return !untold.isEmpty();
     }
 
-    /** Switches I22, I23 and I28 off. */
+    /** Switches I22, I23, I28 and I31 off. */
     void stopJudging() {
         downtimes.stopJudging();
+        arrivals.stopJudging();
         isJudging = false;
     }
 
