@@ -44,6 +44,7 @@ class PackageDependenciesTest {
             systems.diagnosis   -> membership.witness systems.reconciler systems.status
             systems.forecast    -> membership.protocol membership.witness systems.catalog systems.placement systems.status
             systems.failover    -> membership.protocol membership systems.catalog systems.placement systems.reconciler systems
+            systems.failover    -> systems.status
             """;
 
     /** Each may also use {@code os}, and {@code membership.protocol} for its {@code Moment}. */

@@ -45,7 +45,6 @@ final class MemberIdentity {
     private AgentVersion version = AgentVersion.UNKNOWN;
     private UnreleasedData unreleased = UnreleasedData.NONE;
     private long unreleasedNumber = Long.MIN_VALUE;
-    private boolean lackedDataInFormerView;
     private boolean silentSinceLastWill;
     private Moment reachedAt = Moment.NEVER;
     private Moment activeReachedAt = Moment.NEVER;
@@ -136,9 +135,6 @@ final class MemberIdentity {
         incarnation = new Incarnation(identity(), header.incarnation());
         clusterId = header.clusterId();
         generation = header.generation();
-        if (header.epoch() != epoch) {
-            lackedDataInFormerView = flags.contains(Header.Flag.DATA_MISSING);
-        }
         epoch = header.epoch();
         settled = header.incarnation() == 0 ? MemberStatus.NOT_SETTLED : header.settled();
         configVersion = header.configVersion();
@@ -245,10 +241,6 @@ final class MemberIdentity {
 
     ImmutableSet<Header.Flag> flags() {
         return flags;
-    }
-
-    boolean lackedDataInFormerView() {
-        return lackedDataInFormerView;
     }
 
     /** Returns whether the member has been silent since its last will. Then no round waits for its vote. */

@@ -27,7 +27,6 @@ import java.time.Duration;
  * @param inOtherCluster whether the member is reached, and has a lease of another cluster
  * @param releaseProgress what that incarnation has released for a later epoch than {@code settled}
  * @param overdueGroups what the server should hold, and has lacked for some time
- * @param lackedDataInFormerView whether it still lacked data when it last spoke of a view before {@code epoch}
  * @param silentSinceLastWill whether its last message came from its driver, so that its agent is dead or hangs
  * @param version software that the member stated last
  * @param unreleased what the member has last said that it may still be running, in whichever incarnation
@@ -46,7 +45,6 @@ public record MemberStatus(
         boolean inOtherCluster,
         ReleaseProgress releaseProgress,
         OverdueGroups overdueGroups,
-        boolean lackedDataInFormerView,
         boolean silentSinceLastWill,
         AgentVersion version,
         UnreleasedData unreleased) {

@@ -327,7 +327,6 @@ final class MessageReceiver {
                             isInOtherCluster(now, member),
                             memberIdentity.releaseProgress(),
                             memberIdentity.overdueGroups(),
-                            memberIdentity.lackedDataInFormerView(),
                             memberIdentity.isSilentSinceLastWill(),
                             memberIdentity.version(),
                             memberIdentity.unreleased()));

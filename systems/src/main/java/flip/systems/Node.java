@@ -18,6 +18,7 @@ import flip.membership.protocol.Header;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
+import flip.membership.protocol.OverdueGroups;
 import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
@@ -47,6 +48,7 @@ import flip.systems.reconciler.Reconciler;
 import flip.systems.reconciler.StartSweep;
 import flip.systems.status.NodeStatus;
 import flip.systems.status.NodeStatusBuilder;
+import flip.systems.status.OwnerReports;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -98,6 +100,9 @@ public final class Node {
 
     private Moment lastStep;
 
+    /** What the other servers had said about their groups a short while ago. Each query adds the latest headers. */
+    private OwnerReports ownerReports;
+
     private boolean leaving;
 
     /** Exit that follows as soon as nothing is held; empty while the node goes on. */
@@ -136,6 +141,7 @@ public final class Node {
                         .map(remembered -> remembered.possibleHoldings().foreign())
                         .orElse(true),
                 now);
+        ownerReports = new OwnerReports(now, plan(), reconciler.desiredState().history());
         holdingsRecorder = new HoldingsRecorder(self, specCache, reconciler);
         membership = new Membership(
                 self,
@@ -180,6 +186,9 @@ public final class Node {
             }
             reconcile(now, world);
         } while (!effects.isEmpty());
+        if (ownerReports.isOld(now)) {
+            ownerReports = ownerReports(now);
+        }
         if (nodeExit.isPresent() && !reconciler.isAnythingHeld()) {
             ended = true;
             world.ended(nodeExit.get());
@@ -604,6 +613,11 @@ public final class Node {
         return reconciler.isDataMissing();
     }
 
+    /** Returns the first of the groups that this server lacks, including those that are not overdue yet. */
+    public OverdueGroups missingGroups() {
+        return reconciler.overdueGroups(Moment.FOREVER);
+    }
+
     /** Reason why {@link Event.Recover} would have been refused at the last step, if any. */
     public Optional<String> whyNotRecover(Set<ServerId> lost) {
         return membership.whyNotRecover(lastStep, lost);
@@ -630,17 +644,38 @@ public final class Node {
                 && !reconciler.holdings().isHeld(name);
     }
 
-    /**
-     * Returns those of the data that are known to be held. Each of their owners reports that it has all its data of
-     * this view.
-     */
+    /** Returns what the other servers had said about their groups by the last step. */
+    public OwnerReports ownerReports() {
+        return ownerReports(lastStep);
+    }
+
+    private OwnerReports ownerReports(Moment now) {
+        return ownerReports.next(now, plan(), reconciler.desiredState().history(), membership.members(now));
+    }
+
+    /** Returns those of the data that have owners, each of which is known to hold them. */
     public ImmutableSet<DatumName> held(Set<DatumName> names) {
-        return reconciler.arrivals().held(names, membership.members(lastStep));
+        OwnerReports reports = ownerReports();
+        return names.stream()
+                .filter(it -> !plan().owners(it).isEmpty() && isHeld(it, plan().owners(it), reports))
+                .collect(ImmutableSet.toImmutableSet());
     }
 
     /** Returns whether the plan has these moves, and each server that gets a datum by them reports that it has it. */
     public boolean hasArrived(List<Move> moves) {
-        return reconciler.arrivals().hasArrived(lastStep, moves, membership.members(lastStep));
+        OwnerReports reports = ownerReports();
+        return moves.stream()
+                .filter(it -> !it.to().isEmpty())
+                .allMatch(
+                        it -> it.isReflectedIn(plan().owners(it.datum())) && isHeld(it.datum(), it.gainers(), reports));
+    }
+
+    private boolean isHeld(DatumName name, List<ServerId> owners, OwnerReports reports) {
+        return !reconciler.desiredState().isPlanMissing()
+                && owners.stream()
+                        .allMatch(it -> it.equals(self)
+                                ? stateOf(name) == HoldingState.ALIVE
+                                : reports.about(it, plan().find(name).orElseThrow()) == OwnerReports.Answer.HELD);
     }
 
     /**
@@ -745,7 +780,7 @@ public final class Node {
      * cheap however many data there are, unless they have changed.
      */
     public Supplier<NodeStatus> captureStatus(Moment now) {
-        return statusBuilder.capture(now, snapshot(now), phase(), outbox.behind());
+        return statusBuilder.capture(now, snapshot(now), ownerReports(now), phase(), outbox.behind());
     }
 
     /** Count that rises whenever the view, the plan or what is held here may have changed. */

@@ -303,7 +303,6 @@ public final class Given {
                 ReleaseProgress.NONE,
                 OverdueGroups.NONE,
                 false,
-                false,
                 AgentVersion.UNKNOWN,
                 UnreleasedData.NONE);
     }

@@ -56,6 +56,21 @@ class HeldDataTest {
         assertThat(all.table()).hasSize(2);
     }
 
+    /** Without a quorum, no view takes the datum away from its dead owner. */
+    @Test
+    void aDatumHasNotArrivedOnAnOwnerThatNoLongerAnswers() {
+        all.allStart();
+        all.until(() -> held("flip2").contains(GOOD));
+        Node observer = all.testNode("flip2").node();
+        List<Move> moves = List.of(new Move(GOOD, ids(), observer.plan().owners(GOOD)));
+
+        all.testNode("flip").dies();
+        all.testNode("flip1").dies();
+        all.passes(Duration.ofSeconds(10));
+
+        assertThat(observer.hasArrived(moves)).isFalse();
+    }
+
     /** A command that waited for the whole list of owners would wait until its timeout. */
     @Test
     void aNewCopyHasArrivedAlthoughAnotherCopyHasGoneMeanwhile() {

@@ -78,6 +78,9 @@ final class NodeCluster {
         /** Messages that the network brings here. */
         Predicate<Message.Body> gets = body -> true;
 
+        /** Runs after each step of the node. */
+        Runnable afterStep = () -> {};
+
         private final List<Runnable> stalled = new ArrayList<>();
         private Optional<Node> node = Optional.empty();
         private int starts;
@@ -115,6 +118,7 @@ final class NodeCluster {
         void step(Event event) {
             node.ifPresent(present -> {
                 present.step(now, event, this);
+                afterStep.run();
                 wake(present);
             });
         }

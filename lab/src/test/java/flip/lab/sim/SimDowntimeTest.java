@@ -46,7 +46,7 @@ class SimDowntimeTest {
                                 "flip.systems.failover.FailoverTimeline",
                                 "return Moment.earlier(latestStart, observedStart());",
                                 "return agreed;")),
-                Arguments.of("but there was no quorum for", Mutant.of(TRACKER, "quorum.lost(now);", "")),
+                Arguments.of("but there was no quorum for", Mutant.of(TRACKER, "history.quorumLost(now);", "")),
                 Arguments.of(
                         "but it has been dead for",
                         Mutant.of(

@@ -553,7 +553,7 @@ class SimStatusTest {
                 new Control(
                         "a quick restart is taken for a clean stop",
                         "I23",
-                        Mutant.of("flip.systems.failover.FailoverTracker", "&& hasRestarted(move, member)", "&& false"),
+                        Mutant.of("flip.systems.failover.Departures", "|| hasRestarted(move, member)", "|| false"),
                         () -> brokenBy(SimStatusTest::ownerRestartsAtOnce)),
                 new Control(
                         "only the first fault is told",

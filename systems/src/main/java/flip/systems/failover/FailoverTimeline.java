@@ -3,9 +3,6 @@ package flip.systems.failover;
 import com.google.common.collect.ImmutableList;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
-import flip.membership.protocol.Timing;
-import flip.systems.catalog.SystemSpec;
-import flip.systems.placement.MoveCause;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -14,9 +11,6 @@ import java.util.Optional;
 
 /** The steps of one failover on the monotonic clock, and what follows from them. */
 final class FailoverTimeline {
-    /** A shorter wait is not worth advice. */
-    static final Duration NOTABLE = Duration.ofMillis(500);
-
     private record Mark(Moment at, Optional<ServerId> server, boolean estimated) {}
 
     private final Map<Stage, Mark> marks = new EnumMap<>(Stage.class);
@@ -95,35 +89,8 @@ final class FailoverTimeline {
         return !observedStart().equals(servedUntil.orElse(agreed)) || !isMeasured(Stage.ACQUIRED);
     }
 
-    /** Returns the longest wait of a failover that has ended. */
-    Delay delay(MoveCause cause, SystemSpec spec, Timing timing) {
-        Moment free = Moment.later(agreed, at(Stage.RELEASED));
-        Duration detection = agreed.since(start());
-        Duration release = free.since(Moment.later(agreed, start()));
-        // If the end is known only from a ping, up to a gossip interval of this phase was just the wait for that ping.
-        Duration acquisition = at(Stage.ACQUIRED)
-                .since(free)
-                .minus(isMeasured(Stage.ACQUIRED) ? Duration.ZERO : timing.gossipInterval());
-        if (cause == MoveCause.SERVER_DOWN && detection.compareTo(acquisition) >= 0) {
-            return detection.compareTo(timing.longestBinding().multipliedBy(2).plus(NOTABLE)) > 0
-                    ? Delay.AGREEMENT
-                    : Delay.DETECTION;
-        }
-        if (cause == MoveCause.UNHEALTHY
-                && has(Stage.LAST_SERVED)
-                && detection.compareTo(NOTABLE) > 0
-                && detection.compareTo(release.plus(acquisition)) >= 0) {
-            return Delay.HEALTH_CHECK;
-        }
-        if (release.compareTo(NOTABLE) > 0 && release.compareTo(acquisition) >= 0) {
-            return Delay.RELEASE;
-        }
-        if (acquisition.compareTo(NOTABLE) > 0) {
-            return cause == MoveCause.SERVER_DOWN && spec.supervision().fence().isPresent()
-                    ? Delay.FENCE
-                    : Delay.ACQUISITION;
-        }
-        return cause == MoveCause.DATUM_FAILED ? Delay.RETRIES : Delay.NONE;
+    Moment agreed() {
+        return agreed;
     }
 
     boolean isMeasured(Stage stage) {
@@ -131,7 +98,8 @@ final class FailoverTimeline {
         return mark != null && !mark.estimated();
     }
 
-    private Moment at(Stage stage) {
+    /** Returns the moment of a step, or that of the agreement if the step is missing. */
+    Moment at(Stage stage) {
         Mark mark = marks.get(stage);
         return mark == null ? agreed : mark.at();
     }

@@ -1,106 +1,83 @@
 package flip.systems.failover;
 
-import flip.membership.MemberStatus;
-import flip.membership.protocol.Header;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.MultimapBuilder;
 import flip.membership.protocol.Moment;
-import flip.membership.protocol.OverdueGroups;
 import flip.membership.protocol.ServerId;
-import flip.systems.Node;
 import flip.systems.catalog.DataGroupName;
+import flip.systems.catalog.Datum;
 import flip.systems.placement.PlacedGroup;
-import flip.systems.placement.Plan;
-import flip.systems.reconciler.HoldingState;
-import flip.systems.reconciler.Reconciler;
-import java.time.Duration;
+import flip.systems.status.OwnerReports;
+import flip.systems.status.OwnerReports.Confirmation;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * For each group, the latest moment at or after which this server knows that its owner held it. An outage cannot have
  * begun before that moment, so a downtime that is counted from it is an upper bound.
  *
  * <p>The owner's silence would not do as the start. A crashed server that boots again answers pings long before it
- * holds anything, and a server without a quorum keeps answering after it has released its addresses. So only a positive
- * statement counts: the owner has a lease, acts on the same view as this server, and does not lack the group.
+ * holds anything, and a server without a quorum keeps answering after it has released its addresses. So only a
+ * {@link Confirmation} counts. These are kept by server, and applied to a group only when that group moves, so that the
+ * groups that stay where they are cost nothing.
  */
 final class ServiceEvidence {
-    private final ServerId self;
-    private final Node node;
+    /** A server needs several confirmations only while it lacks groups. Dropping one can only lengthen a downtime. */
+    private static final int MAX_CONFIRMATIONS = 32;
+
+    /** When a former owner last held a group. That says nothing about a datum which has joined the group since. */
+    private record FormerService(List<Datum> data, Moment at) {}
+
+    private final ListMultimap<ServerId, Confirmation> byOwner =
+            MultimapBuilder.treeKeys().arrayListValues().build();
+    private final Map<DataGroupName, FormerService> byGroup = new TreeMap<>();
+    private OwnerReports reports;
+    private Moment validFrom = Moment.NEVER;
+
+    ServiceEvidence(OwnerReports reports) {
+        this.reports = reports;
+    }
+
+    /** Returns whether it is time for {@link #update}, which takes too long to do it after each step. */
+    boolean isOld(Moment now) {
+        return reports.isOld(now);
+    }
 
     /**
-     * When each server last had all that {@link #plan} gives it. This is the usual case, and costs nothing per group.
+     * Takes what the other servers have stated last.
+     *
+     * @param moved the groups that have got other owners since the last call
      */
-    private final Map<ServerId, Moment> byOwner = new TreeMap<>();
-
-    /** What is known from earlier plans, and from owners that lack some of their groups. */
-    private final Map<DataGroupName, Moment> byGroup = new TreeMap<>();
-
-    /** Since when each server has been seen to act on {@link #plan}. One that was cut off gets it much later. */
-    private final Map<ServerId, Moment> plannedAt = new TreeMap<>();
-
-    private Plan plan;
-    private Moment sampledAt = Moment.NEVER;
-    private Moment validFrom = Moment.NEVER;
-    private Moment updatedAt = Moment.FOREVER;
-    private Moment leaseUntil = Moment.NEVER;
-
-    /** Until then, what this server believes that it holds is no evidence. */
-    private Moment doubtedUntil = Moment.NEVER;
-
-    ServiceEvidence(ServerId self, Node node) {
-        this.self = self;
-        this.node = node;
-        plan = node.plan();
-    }
-
-    /** Takes note of the node's state after a step. */
-    void update(Moment now) {
-        // With the casting vote, a server has a lease again in its first step after a stall, and hears only later that
-        // its driver has released everything meanwhile.
-        Duration lease = plan.timing().pingTimeout();
-        boolean hasLapsed = leaseUntil.isAfter(updatedAt) && !leaseUntil.isAfter(now);
-        if (hasLapsed || (now.isAfter(updatedAt) && now.since(updatedAt).compareTo(lease) >= 0)) {
-            doubtedUntil = now.plus(lease);
-        }
-        updatedAt = now;
-        leaseUntil = node.leaseUntil();
-        if (node.plan() != plan) {
-            sampleOthers();
-            plan.groups().values().forEach(placed -> lastHeld(placed).ifPresent(at -> note(placed, at)));
-            Plan before = plan;
-            plan = node.plan();
-            plannedAt.clear();
+    void update(OwnerReports next, Stream<DataGroupName> moved) {
+        boolean isSameCluster =
+                next.plan().view().clusterId() == reports.plan().view().clusterId();
+        if (isSameCluster) {
+            next.forEachConfirmation(this::confirm); // The last word before a move may not have been read yet.
+            moved.forEach(this::keep);
+        } else {
+            // A recovered cluster counts its own epochs, to which the earlier confirmations cannot be compared.
+            reports.plan().groups().keySet().forEach(this::keep);
             byOwner.clear();
-            byGroup.keySet().removeIf(it -> !hasSameData(before, it));
         }
-        if (isLeased(now) && !node.isDataMissing()) {
-            byOwner.put(self, now);
-        }
-        if (!sampledAt.plus(plan.timing().gossipInterval().dividedBy(2)).isAfter(now)) {
-            sample(now);
+        reports = next;
+        next.forEachConfirmation(this::confirm);
+        if (byGroup.size() > 2 * next.plan().groups().size()) {
+            byGroup.keySet().retainAll(next.plan().groups().keySet());
         }
     }
 
-    /** What is known of a group says nothing about a datum that has come from another one. */
-    private boolean hasSameData(Plan before, DataGroupName name) {
-        PlacedGroup former = before.groups().get(name);
-        PlacedGroup present = plan.groups().get(name);
-        return former != null
-                && present != null
-                && former.group().data().equals(present.group().data());
-    }
-
-    /** Reads what the servers have stated last. That takes too long to do it after each step. */
-    void sample(Moment now) {
-        sampledAt = now;
-        sampleOthers();
-        if (isLeased(now) && node.isDataMissing()) {
-            for (PlacedGroup placed : plan.ours()) {
-                if (placed.configuredData().stream().allMatch(it -> node.stateOf(it.name()) == HoldingState.ALIVE)) {
-                    note(placed, now);
-                }
+    /** Takes the word of a server, which may be this one. */
+    void confirm(ServerId owner, Confirmation confirmation) {
+        if (confirmation.viewEpoch() <= reports.plan().epoch()) {
+            List<Confirmation> known = byOwner.get(owner);
+            known.removeIf(confirmation::replaces);
+            known.add(confirmation);
+            if (known.size() > MAX_CONFIRMATIONS) {
+                known.remove(1); // The oldest one is the only evidence for the group that has been missing longest.
             }
         }
     }
@@ -111,74 +88,36 @@ final class ServiceEvidence {
     }
 
     /** Discards what is known of the former owners of these groups. */
-    void forget(String system, Collection<String> groups) {
-        groups.forEach(it -> byGroup.remove(new DataGroupName(system, it)));
+    void forget(Collection<DataGroupName> groups) {
+        groups.forEach(byGroup::remove);
     }
 
     /** Returns the earliest of the moments of these groups, or nothing if one of them was never seen with an owner. */
-    Optional<Moment> lastHeld(String system, Collection<String> groups) {
+    Optional<Moment> lastHeld(Collection<DataGroupName> groups) {
         return groups.stream()
-                .map(it -> Optional.ofNullable(plan.groups().get(new DataGroupName(system, it)))
-                        .flatMap(this::lastHeld)
-                        .orElse(Moment.NEVER))
+                .map(reports.plan().groups()::get)
+                .map(it -> it == null ? Moment.NEVER : lastHeld(it))
                 .reduce(Moment::earlier)
                 .filter(it -> it.isAfter(validFrom));
     }
 
-    private Optional<Moment> lastHeld(PlacedGroup placed) {
-        Moment at = byGroup.getOrDefault(placed.name(), Moment.NEVER);
+    private void keep(DataGroupName name) {
+        PlacedGroup placed = reports.plan().groups().get(name);
+        if (placed != null) {
+            byGroup.put(name, new FormerService(placed.group().data(), lastHeld(placed)));
+        }
+    }
+
+    private Moment lastHeld(PlacedGroup placed) {
+        FormerService former = byGroup.get(placed.name());
+        Moment at = former != null && former.data().equals(placed.group().data()) ? former.at() : Moment.NEVER;
         for (ServerId owner : placed.owners()) {
-            at = Moment.later(at, byOwner.getOrDefault(owner, Moment.NEVER));
+            for (Confirmation confirmation : byOwner.get(owner)) {
+                if (reports.covers(confirmation, placed)) {
+                    at = Moment.later(at, confirmation.at());
+                }
+            }
         }
-        return Optional.of(at).filter(it -> it.isAfter(Moment.NEVER));
-    }
-
-    private boolean isLeased(Moment now) {
-        return node.isUp() && node.leaseUntil().isAfter(now) && now.isAfter(doubtedUntil);
-    }
-
-    private void sampleOthers() {
-        node.members().forEach((id, member) -> {
-            boolean speaksOfPlan = member.leased()
-                    && !member.silentSinceLastWill()
-                    && plan.view().isUp(id, member.incarnation())
-                    && member.epoch() == plan.epoch()
-                    && Math.max(member.settled(), member.releaseProgress().epoch()) == plan.epoch();
-            if (!speaksOfPlan || member.suspected()) {
-                plannedAt.remove(id); // A stalled owner learns only later what it has lost meanwhile.
-            }
-            if (!speaksOfPlan) {
-                return;
-            }
-            Moment planned = plannedAt.computeIfAbsent(id, it -> node.lastStep());
-            if (member.flags().contains(Header.Flag.DATA_MISSING)) {
-                sampleIncomplete(id, member, planned);
-            } else {
-                byOwner.put(id, member.statedAfter());
-            }
-        });
-    }
-
-    /**
-     * A server names a group that it lacks only after {@link Reconciler#OUTAGE_GRACE}. So if its list does not have a
-     * group, that group was held within that time, unless the server has only just been given it.
-     */
-    private void sampleIncomplete(ServerId owner, MemberStatus member, Moment planned) {
-        OverdueGroups overdue = member.overdueGroups();
-        Moment at = member.statedAfter().minus(Reconciler.OUTAGE_GRACE);
-        if (overdue.indexes().size() == OverdueGroups.MAX_GROUPS || at.isBefore(planned)) {
-            return;
-        }
-        int index = 0;
-        for (PlacedGroup placed : plan.groups().values()) {
-            if (placed.owners().contains(owner) && !overdue.indexes().contains(index)) {
-                note(placed, at);
-            }
-            index++;
-        }
-    }
-
-    private void note(PlacedGroup placed, Moment at) {
-        byGroup.merge(placed.name(), at, Moment::later);
+        return at;
     }
 }

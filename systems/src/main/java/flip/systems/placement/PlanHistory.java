@@ -137,6 +137,11 @@ public final class PlanHistory {
         return true;
     }
 
+    /** Returns the oldest epoch since which all plans are known. */
+    public long first() {
+        return first;
+    }
+
     /** For each group of the latest plan, the epoch in which it got its owners, or that of the oldest known plan. */
     public ImmutableLongArray ownedSince() {
         return ownedSince;

@@ -77,7 +77,6 @@ public final class Reconciler {
     private final ReconcileTrigger trigger;
     private final LastWillTracker lastWill;
     private final Settlement settlement;
-    private final Arrivals arrivals;
     private final RunResults results;
     private final Guards guards;
     private final Fences fences;
@@ -126,7 +125,6 @@ public final class Reconciler {
         releaser =
                 new Releaser(self, desiredState, holdings, rollbacks, runs, lingering, kept, pausedHoldings, actions);
         settlement = new Settlement(desiredState, holdings);
-        arrivals = new Arrivals(desiredState, holdings);
         wantedExclusions = new WantedExclusions(desiredState, holdings, pendingGroups);
         guards = new Guards(desiredState);
         fences = new Fences(self, guards, actions);
@@ -773,10 +771,6 @@ public final class Reconciler {
 
     public Settlement settlement() {
         return settlement;
-    }
-
-    public Arrivals arrivals() {
-        return arrivals;
     }
 
     /** All reasons why this server is not fit, by system. */

@@ -140,7 +140,11 @@ public final class NodeStatusBuilder {
 
     /** Copies the node's mutable state, and returns a supplier that builds the status later from those copies alone. */
     public Supplier<NodeStatus> capture(
-            Moment now, MembershipSnapshot snapshot, NodeStatus.Phase phase, long persistedBehind) {
+            Moment now,
+            MembershipSnapshot snapshot,
+            OwnerReports owners,
+            NodeStatus.Phase phase,
+            long persistedBehind) {
         View view = reconciler.desiredState().view();
         View planned = reconciler.desiredState().plan().view();
         ClusterConfig configuration = membership.configuration().orElse(file);
@@ -183,7 +187,8 @@ public final class NodeStatusBuilder {
                 settled,
                 servers,
                 SystemStatusBuilder.of(
-                        copy, new OutageDetector(self, copy, overdue, reachedVoters >= quorum, members, servers)),
+                        copy,
+                        new OutageDetector(self, copy, overdue, reachedVoters >= quorum, members, servers, owners)),
                 waitingFor,
                 persistedBehind,
                 contested,
@@ -217,7 +222,6 @@ public final class NodeStatusBuilder {
                 false,
                 ReleaseProgress.NONE,
                 OverdueGroups.NONE,
-                false,
                 false,
                 AgentVersion.UNKNOWN,
                 UnreleasedData.NONE);

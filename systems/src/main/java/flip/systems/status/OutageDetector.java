@@ -4,13 +4,10 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedMap;
 import flip.membership.MemberStatus;
-import flip.membership.protocol.Header;
-import flip.membership.protocol.OverdueGroups;
 import flip.membership.protocol.ReleaseProgress;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.DataGroupName;
 import flip.systems.catalog.DatumName;
-import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.PlacedGroup;
 import flip.systems.placement.Plan;
 import flip.systems.reconciler.HoldingState;
@@ -39,11 +36,8 @@ final class OutageDetector {
     private final Map<DatumName, DatumStatus> here = new LinkedHashMap<>();
     private final Set<DataGroupName> overdueHere;
     private final boolean hasQuorum;
-    private final Map<ServerId, MemberStatus> members;
+    private final OwnerReports owners;
     private final Map<ServerId, ServerStatus> servers;
-
-    /** For each server, the epoch in which it got the newest of its groups. */
-    private final Map<ServerId, Long> lastGiven = new TreeMap<>();
 
     /** Groups that each server still releases. */
     private final Map<ServerId, ReleaseProgress> releases = new TreeMap<>();
@@ -54,18 +48,16 @@ final class OutageDetector {
             List<PlacedGroup> overdue,
             boolean hasQuorum,
             Map<ServerId, MemberStatus> members,
-            Map<ServerId, ServerStatus> servers) {
+            Map<ServerId, ServerStatus> servers,
+            OwnerReports owners) {
         this.self = self;
         this.snapshot = snapshot;
         this.plan = snapshot.plan();
         this.overdueHere = overdue.stream().map(PlacedGroup::name).collect(ImmutableSet.toImmutableSet());
         this.hasQuorum = hasQuorum;
-        this.members = members;
+        this.owners = owners;
         this.servers = servers;
         snapshot.holdings().forEach(it -> here.put(it.datum().name(), ReconcilerSnapshot.status(it, plan)));
-        for (PlacedGroup placed : plan.groups().values()) {
-            placed.owners().forEach(it -> lastGiven.merge(it, ownedSince(placed), Math::max));
-        }
         members.forEach((id, member) -> {
             if (plan.view().isUp(id)
                     && member.settled() < member.releaseProgress().epoch()) {
@@ -118,11 +110,10 @@ final class OutageDetector {
             return overdueHere.contains(placed.name()) ? Outage.CERTAIN : Outage.NONE;
         }
         ServerStatus server = servers.get(owner);
-        MemberStatus member = members.get(owner);
-        if (server == null || member == null) {
+        if (server == null) {
             return Outage.NONE;
         }
-        if (isOverdue(member, placed)) {
+        if (owners.about(owner, placed) == OwnerReports.Answer.MISSING) {
             return Outage.CERTAIN;
         }
         boolean isFailoverLate = server.suspected()
@@ -130,7 +121,7 @@ final class OutageDetector {
         // An owner that cannot act on the view, for example with a failed disk, does not know that it should have the
         // group, and so never reports it as missing (R20).
         boolean isUnaware = server.behind().minus(server.silent()).compareTo(Reconciler.OUTAGE_GRACE) > 0
-                && !knowsOf(member, placed);
+                && !owners.isAware(owner, placed);
         return isFailoverLate || isUnaware ? Outage.POSSIBLE : Outage.NONE;
     }
 
@@ -155,7 +146,7 @@ final class OutageDetector {
             holders.add(self);
         }
         for (ServerId owner : placed.owners()) {
-            if (!owner.equals(self) && hasConfirmed(owner, placed)) {
+            if (!owner.equals(self) && owners.about(owner, placed) == OwnerReports.Answer.HELD) {
                 holders.add(owner);
             }
         }
@@ -163,43 +154,6 @@ final class OutageDetector {
             holders.addAll(releasing(placed));
         }
         return ImmutableList.copyOf(holders);
-    }
-
-    private boolean hasConfirmed(ServerId owner, PlacedGroup placed) {
-        MemberStatus member = members.get(owner);
-        if (member == null
-                || member.suspected()
-                || member.inOtherCluster()
-                || !knowsOf(member, placed)
-                || (!member.leased() && placed.spec().policy() == SystemSpec.NoQuorumPolicy.STOP)) {
-            return false;
-        }
-        if (member.epoch() > plan.epoch() && member.lackedDataInFormerView()) {
-            return false; // It may lack nothing now only because a view that has not arrived here took the group away.
-        }
-        if (!member.flags().contains(Header.Flag.DATA_MISSING)) {
-            return true;
-        }
-        int overdue = member.overdueGroups().indexes().size();
-        if (overdue == 0) {
-            // The owner lacks some data, but says which only after Reconciler.OUTAGE_GRACE. Until then, assume that
-            // they are the groups that it got last.
-            return ownedSince(placed) < lastGiven.getOrDefault(owner, 0L);
-        }
-        return overdue < OverdueGroups.MAX_GROUPS && !isOverdue(member, placed);
-    }
-
-    private boolean isOverdue(MemberStatus member, PlacedGroup placed) {
-        return member.overdueGroups().contains(plan.view().configVersion().version(), plan.indexOf(placed));
-    }
-
-    /** Returns whether an owner acts on a view that gives it the group. */
-    private boolean knowsOf(MemberStatus member, PlacedGroup placed) {
-        return Math.max(member.settled(), member.releaseProgress().epoch()) >= ownedSince(placed);
-    }
-
-    private long ownedSince(PlacedGroup placed) {
-        return plan.view().isFormed() ? snapshot.ownedSince().get(plan.indexOf(placed)) : 0;
     }
 
     private boolean isHere(PlacedGroup placed, HoldingState state) {

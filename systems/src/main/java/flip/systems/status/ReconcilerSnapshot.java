@@ -4,7 +4,6 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedSet;
-import com.google.common.primitives.ImmutableLongArray;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.DataGroupName;
@@ -23,7 +22,6 @@ import java.util.Objects;
  * Immutable copy of what the status needs from the {@link Reconciler}. It is valid until the next reconciliation.
  *
  * @param reconciliations number of reconciliations before this copy
- * @param ownedSince epoch in which each group got its owners, by its index in the plan
  * @param holdings data that are held here, or have failed here
  * @param awaited servers that must release a group before this one acquires it
  * @param awaitingFence systems whose data wait for a fence
@@ -33,7 +31,6 @@ record ReconcilerSnapshot(
         long reconciliations,
         Plan plan,
         boolean paused,
-        ImmutableLongArray ownedSince,
         ImmutableList<Holdings.Entry> holdings,
         ImmutableMap<DataGroupName, ImmutableSortedSet<ServerId>> awaited,
         ImmutableSet<String> awaitingFence,
@@ -56,7 +53,6 @@ record ReconcilerSnapshot(
                 reconciler.reconciliations(),
                 plan,
                 desired.isPaused(),
-                desired.history().ownedSince(),
                 reconciler.holdings().copy(reconciler.rollbacks()),
                 reconciler.pendingGroups().awaitedByGroup(),
                 plan.systems().values().stream()

@@ -11,6 +11,7 @@ import flip.systems.catalog.SystemSpec;
 import flip.systems.failover.Delay;
 import flip.systems.failover.Downtime;
 import flip.systems.failover.FailoverRecord;
+import flip.systems.failover.Stage;
 import flip.systems.placement.MoveCause;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,7 +41,7 @@ final class FailoverTexts {
                 record.to().stream().map(ServerId::value).toList(),
                 record.cause(),
                 record.isDrain(),
-                reason(record),
+                reason(self, record),
                 timeOfDay.apply(record.startedAt()),
                 record.endedAt().map(timeOfDay).orElse(null),
                 record.downtime().map(FailoverTexts::millis).orElse(null),
@@ -65,8 +66,8 @@ final class FailoverTexts {
         return downtime.length().plusMillis(1).minusNanos(1).toMillis();
     }
 
-    private static String reason(FailoverRecord record) {
-        String reason = record.reason().orElseGet(() -> observedReason(record));
+    private static String reason(ServerId self, FailoverRecord record) {
+        String reason = record.reason().orElseGet(() -> observedReason(self, record));
         if (record.delay() != Delay.QUORUM) {
             return reason;
         }
@@ -76,15 +77,20 @@ final class FailoverTexts {
     }
 
     /** Words the causes that a server can only observe, because the views do not show them. */
-    private static String observedReason(FailoverRecord record) {
+    private static String observedReason(ServerId self, FailoverRecord record) {
         return switch (record.cause()) {
             case AGENT_FAILED ->
                 record.failedDriver()
                         .map(it -> "the driver " + it + " failed on " + record.from())
                         .orElse("the agent of " + record.from() + " died or hung, and its driver handed over");
             case LEASE_LOST -> record.from() + " lost its lease";
-            default -> record.from() + " did not answer";
+            default -> record.from() + (isBeforeStart(self, record) ? " went down" : " did not answer");
         };
+    }
+
+    /** An agent that was running knows when its server was last heard, because its lease counts from then. */
+    private static boolean isBeforeStart(ServerId self, FailoverRecord record) {
+        return record.from().equals(self) && record.steps().stream().noneMatch(it -> it.stage() == Stage.LAST_HEARD);
     }
 
     private static String advice(ServerId self, FailoverRecord record) {

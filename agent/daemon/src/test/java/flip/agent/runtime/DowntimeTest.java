@@ -8,6 +8,7 @@ import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
 import flip.systems.catalog.Order;
 import flip.systems.event.Event;
+import flip.systems.placement.MoveCause;
 import flip.systems.status.NodeStatus;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -30,6 +31,23 @@ class DowntimeTest {
         pair.runFor(26);
 
         assertBlamesTheQuorum(pair.server(left));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"30", "2000"})
+    void aServerThatLostItsPowerWhileTheWitnessWasDownSaysThatItWentDown(int sweepMillis) {
+        TrackedCluster pair = TrackedCluster.pair();
+        pair.isStoreOff = true;
+        pair.runFor(5);
+
+        pair.server("a").downTime = Duration.ofMillis(sweepMillis);
+        pair.server("a").crashFor(Duration.ofSeconds(20));
+        pair.runFor(26);
+
+        Failover own = pair.server("a").failovers.firstEntry().getValue();
+        assertThat(own.cause()).isEqualTo(MoveCause.SERVER_DOWN);
+        assertThat(own.reason()).isEqualTo("a went down");
+        assertThat(own.gapMs()).isNull();
     }
 
     @ParameterizedTest
