@@ -75,7 +75,7 @@ final class Acquirer {
     private final Batches batches = new Batches();
 
     /** Groups of this server that are not completely held. */
-    private final Map<DataGroupName, PlacedGroup> missing = new TreeMap<>();
+    private final Map<DataGroupName, PlacedGroup> missing = new LinkedHashMap<>();
 
     /**
      * Since when each of those groups is missing, oldest first. A group that lacks only a newly added datum which has

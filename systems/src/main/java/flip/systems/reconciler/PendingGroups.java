@@ -16,16 +16,17 @@ import flip.systems.placement.Candidates;
 import flip.systems.placement.PlacedGroup;
 import flip.systems.placement.Plan;
 import flip.systems.placement.Primaries;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /** Groups that this server waits for, or failed to acquire. */
 public final class PendingGroups {
     private final ServerId self;
-    private final Map<DataGroupName, PendingGroup> pendingGroups = new TreeMap<>();
+    private final Map<DataGroupName, PendingGroup> pendingGroups = new LinkedHashMap<>();
 
     private View view = View.NONE;
 
@@ -177,7 +178,9 @@ public final class PendingGroups {
     ImmutableList<Exclusion> exclusions(Moment now) {
         return pendingGroups.values().stream()
                 .filter(pendingGroup -> pendingGroup.isExcluded(now))
-                .map(pendingGroup -> exclusion(pendingGroup.placed()))
+                .map(PendingGroup::placed)
+                .sorted(Comparator.comparing(PlacedGroup::name))
+                .map(this::exclusion)
                 .collect(ImmutableList.toImmutableList());
     }
 

@@ -11,12 +11,14 @@ import flip.membership.protocol.ServerId;
 import flip.membership.wire.Wire;
 import flip.systems.World;
 import flip.systems.event.LastWillMessages;
+import flip.systems.event.Run;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -93,6 +95,11 @@ record WorldCall(Method method, List<Object> arguments) {
         }
         if (argument instanceof PersistentState state) {
             return checksum(Wire.encodeState(state));
+        }
+        if (argument instanceof Run run) { // A takeover has thousands, and their full text is long.
+            return run.id() + " " + run.verb() + " " + TextSanitizer.printable(run.system() + "/" + run.datum()) + " "
+                    + Integer.toHexString(Objects.hash(
+                            run.script(), run.configJson(), run.environment(), run.limit(), run.answerLimit()));
         }
         if (argument instanceof LastWillMessages will) {
             return will.driver() + " " + Maps.transformValues(will.messages(), WorldCall::brief);

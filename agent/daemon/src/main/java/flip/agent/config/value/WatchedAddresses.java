@@ -166,9 +166,8 @@ public final class WatchedAddresses {
     public static ImmutableSet<DatumName> yielding(ClusterSpec clusterSpec) {
         return clusterSpec.systems().values().stream()
                 .filter(spec -> spec.conflict() == SystemSpec.Conflict.YIELD)
-                .flatMap(spec -> spec.data()
-                        .filter(datum -> isWatched(spec, datum))
-                        .map(datum -> new DatumName(spec.name(), datum.id())))
+                .flatMap(spec -> of(spec, true).stream())
+                .map(Watched::name)
                 .collect(ImmutableSet.toImmutableSet());
     }
 

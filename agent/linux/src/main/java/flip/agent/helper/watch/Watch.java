@@ -51,6 +51,9 @@ public final class Watch {
     /** The time from a change to the next check. */
     private static final Duration CHECK_DELAY = Duration.ofMillis(100);
 
+    /** A check looks at each address, and must not compete with a takeover of thousands. */
+    private static final Duration CHECK_DELAY_PER_ADDRESS = Duration.ofNanos(200_000);
+
     /** The shortest time between two lines {@code addresses}. */
     private static final Duration ADDRESS_REPORT_PERIOD = Duration.ofSeconds(1);
 
@@ -243,7 +246,7 @@ public final class Watch {
         notifier.start(name, address);
         publisher.add(name, address.spec());
         arrivals.clear(List.of(address.address())); // The driver does this for its addresses, but scripts do not.
-        checkBy(now.plus(CHECK_DELAY));
+        checkSoon(now);
     }
 
     private void ask(Moment now, String name, String[] words) {
@@ -355,6 +358,10 @@ public final class Watch {
         return leaseEnd.isAfter(kernel.now()) && network.isUsable(address.key());
     }
 
+    private void checkSoon(Moment now) {
+        checkBy(now.plus(CHECK_DELAY).plus(Duration.ofNanos(CHECK_DELAY_PER_ADDRESS.toNanos() * held.size())));
+    }
+
     private void checkBy(Moment deadline) {
         checkAt = Moment.earlier(checkAt, deadline);
     }
@@ -416,7 +423,7 @@ public final class Watch {
                 addressReportAllowedAt = now.plus(ADDRESS_REPORT_PERIOD);
                 channel.send("addresses");
             }
-            checkBy(now.plus(CHECK_DELAY));
+            checkSoon(now);
         }
 
         @Override
