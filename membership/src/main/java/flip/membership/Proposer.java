@@ -90,6 +90,7 @@ final class Proposer {
         this.dueChanges = dueChanges;
         this.votePolicy = votePolicy;
         this.proposalBackoff = new ProposalBackoff(self);
+        ViewBuilder.warmUp(self.knownConfigs());
     }
 
     /** Returns when {@link #advance} has something to do. */

@@ -106,6 +106,14 @@ final class ViewBuilder {
                 ViewExtensions.NONE);
     }
 
+    /**
+     * Has Java link the switch over the changes, which takes milliseconds at its first use. The first view that a
+     * server proposes is often that of a failover.
+     */
+    static void warmUp(KnownConfigs knownConfigs) {
+        new ViewBuilder(View.NONE).make(new Change.Form(View.NONE.configVersion()), knownConfigs);
+    }
+
     /** Makes a change, if it fits the view with the changes so far. */
     void make(Change change, KnownConfigs knownConfigs) {
         // R12: a view that changes the voters changes nothing else, so no further change may follow one that has ended
