@@ -3,8 +3,10 @@ package flip.lab.sim;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
+import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Table;
 import com.google.common.collect.TreeBasedTable;
+import com.google.common.collect.TreeMultimap;
 import flip.lab.check.Hold;
 import flip.lab.check.Violation;
 import flip.membership.protocol.ConfigVersion;
@@ -17,6 +19,8 @@ import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.diagnosis.Diagnosis;
+import flip.systems.diagnosis.Finding;
+import flip.systems.diagnosis.ProblemCode;
 import flip.systems.diagnosis.Verdict;
 import flip.systems.failover.FailoverRecord;
 import java.time.Duration;
@@ -57,6 +61,11 @@ final class StatusMonitor implements SimHost.Listener, SimAlerts.Peers {
     private static final Duration FLAP_PERIOD = Duration.ofMinutes(4);
 
     /**
+     * A mail may wait for 30 s until the other moves have ended, and for as long again until its server has a quorum.
+     */
+    private static final Duration MAX_MAIL_WAIT = Duration.ofMinutes(1);
+
+    /**
      * The last server that was seen to serve a datum alone.
      *
      * @param since when it began to
@@ -77,6 +86,12 @@ final class StatusMonitor implements SimHost.Listener, SimAlerts.Peers {
     private final Map<DatumName, Owner> owners = new TreeMap<>();
     private final Map<ServerId, Duration> hinderedAt = new TreeMap<>();
     private final List<Untold> untold = new ArrayList<>();
+
+    /** When each server that owes the mail of a move last had a reason to wait with it. */
+    private final Map<ServerId, Duration> unsettledAt = new TreeMap<>();
+
+    /** The failovers that are under way, by the server that records them and their id. */
+    private final SetMultimap<ServerId, Long> openFailovers = TreeMultimap.create();
 
     /** For each server and system, the last moment at which the service was at fault before it recovered. */
     private final Table<ServerId, String, Duration> recoveredAt = TreeBasedTable.create();
@@ -308,7 +323,15 @@ final class StatusMonitor implements SimHost.Listener, SimAlerts.Peers {
         untold.removeIf(move -> !hasRunSince(move.to(), move.after())
                 || mailbox.delivered().stream().anyMatch(it -> tells(it, move)));
         for (Untold move : untold) {
-            if (cluster.elapsed().compareTo(mailbox.deadline(move.to().id(), move.seenAt())) > 0) {
+            ServerId sender = move.to().id();
+            if (isUnsettled(move.to())) {
+                unsettledAt.put(sender, cluster.elapsed());
+            }
+            Duration deadline = Comparators.min(
+                    mailbox.deadline(
+                            sender, Comparators.max(move.seenAt(), unsettledAt.getOrDefault(sender, Duration.ZERO))),
+                    mailbox.deadline(sender, move.seenAt()).plus(MAX_MAIL_WAIT));
+            if (cluster.elapsed().compareTo(deadline) > 0) {
                 throw new Violation(
                         "I23",
                         "%s has failed over from %s to %s at %d ms, and no mail has said so"
@@ -321,6 +344,17 @@ final class StatusMonitor implements SimHost.Listener, SimAlerts.Peers {
         }
     }
 
+    /** Returns whether a server shows an operator that a move is under way, or that something may not be served. */
+    private boolean isUnsettled(SimHost host) {
+        return openFailovers.containsKey(host.id())
+                || diagnosis(host).stream()
+                        .flatMap(it -> it.findings().stream())
+                        .map(Finding::code)
+                        .anyMatch(it -> Verdict.of(it) == Verdict.CRITICAL
+                                || it == ProblemCode.NOT_HELD
+                                || it == ProblemCode.NOT_JOINED);
+    }
+
     private static boolean tells(SimAlerts.Mail mail, Untold move) {
         return mail.writtenAt().compareTo(move.after()) >= 0
                 && mail.movedSystems().contains(move.datum().system());
@@ -329,6 +363,11 @@ final class StatusMonitor implements SimHost.Listener, SimAlerts.Peers {
     @Override
     public void recorded(SimHost host, FailoverRecord failover) {
         downtimes.recorded(host, failover);
+        if (failover.state() == FailoverRecord.State.OPEN) {
+            openFailovers.put(host.id(), failover.id());
+        } else {
+            openFailovers.remove(host.id(), failover.id());
+        }
     }
 
     @Override
@@ -364,5 +403,6 @@ final class StatusMonitor implements SimHost.Listener, SimAlerts.Peers {
     @Override
     public void stopped(SimHost host) {
         mailbox.forget(host.id());
+        openFailovers.removeAll(host.id());
     }
 }
