@@ -15,9 +15,13 @@ import flip.systems.diagnosis.Alert;
 import flip.systems.diagnosis.AlertPolicy;
 import flip.systems.diagnosis.Diagnosis;
 import flip.systems.diagnosis.LocalFacts;
+import flip.systems.diagnosis.Move;
+import flip.systems.diagnosis.ProblemCode;
 import flip.systems.diagnosis.ProblemId;
+import flip.systems.failover.Downtime;
 import flip.systems.failover.FailoverRecord;
 import flip.systems.failover.FailoverTracker;
+import flip.systems.failover.Stage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -37,13 +41,15 @@ final class SimAlerts implements SimHost.Listener, FailoverTracker.Listener {
      * @param errors servers that its errors name; an empty name stands for the cluster
      * @param listed servers that the errors in its status name, including errors that have only just begun
      * @param movedSystems systems of which it says that they have moved
+     * @param codes those of all the errors in its status
      */
     record Mail(
             ServerId sender,
             Duration writtenAt,
             ImmutableSet<String> errors,
             ImmutableSet<String> listed,
-            ImmutableSet<String> movedSystems) {
+            ImmutableSet<String> movedSystems,
+            ImmutableSet<ProblemCode> codes) {
         /** Returns whether the mail reports an error of that server, as a lasting one or in the status after a move. */
         boolean blames(ServerId server) {
             return errors.contains(server.value()) || (!movedSystems.isEmpty() && listed.contains(server.value()));
@@ -76,6 +82,7 @@ final class SimAlerts implements SimHost.Listener, FailoverTracker.Listener {
     private final TreeMap<Long, FailoverRecord> journal = new TreeMap<>();
     private AlertPolicy.Memory memory = AlertPolicy.Memory.EMPTY;
 
+    private long lastAbandonedId;
     private Optional<AgentProcess> process = Optional.empty();
 
     /** What one process of the agent has in memory. */
@@ -88,7 +95,8 @@ final class SimAlerts implements SimHost.Listener, FailoverTracker.Listener {
 
         AgentProcess(Node node) {
             this.node = node;
-            tracker = new FailoverTracker(host.id(), node, journal.isEmpty() ? 0 : journal.lastKey(), SimAlerts.this);
+            lastAbandonedId = journal.isEmpty() ? 0 : journal.lastKey();
+            tracker = new FailoverTracker(host.id(), node, lastAbandonedId, SimAlerts.this);
             policy = new AlertPolicy(host.id(), host.now(), memory, Duration.ZERO, moves());
             generationSince = host.now();
         }
@@ -141,23 +149,28 @@ final class SimAlerts implements SimHost.Listener, FailoverTracker.Listener {
         diagnosis()
                 .filter(it -> !mine.node.isStopping())
                 .flatMap(it -> mine.policy.check(
-                        host.now(), it, moves(), host.status().orElseThrow().oldConnections()))
+                        host.now(),
+                        it,
+                        moves(),
+                        host.status().orElseThrow().oldConnections(),
+                        mine.node.view().clusterId()))
                 .ifPresent(alert -> send(mine, alert));
         memory = mine.policy.memory();
     }
 
     private void send(AgentProcess mine, Alert alert) {
+        List<ProblemId> listed = Lists.transform(
+                diagnosis().orElseThrow().listErrors(), it -> it.finding().id());
         Mail mail = new Mail(
                 host.id(),
                 Duration.ofNanos(simulation.nowNanos()),
                 alert.errors().stream().map(ProblemId::server).collect(ImmutableSet.toImmutableSet()),
-                diagnosis().orElseThrow().listErrors().stream()
-                        .map(it -> it.finding().id().server())
-                        .collect(ImmutableSet.toImmutableSet()),
+                listed.stream().map(ProblemId::server).collect(ImmutableSet.toImmutableSet()),
                 alert.failovers().stream()
                         .map(id ->
                                 Objects.requireNonNull(journal.get(id)).system().name())
-                        .collect(ImmutableSet.toImmutableSet()));
+                        .collect(ImmutableSet.toImmutableSet()),
+                listed.stream().map(ProblemId::code).collect(ImmutableSet.toImmutableSet()));
         simulation.after(SEND_TIME.toNanos(), () -> {
             if (!mine.isAlive()) {
                 return;
@@ -175,11 +188,29 @@ final class SimAlerts implements SimHost.Listener, FailoverTracker.Listener {
         });
     }
 
-    private List<AlertPolicy.Move> moves() {
-        return journal.values().stream()
-                .filter(it -> it.state() != FailoverRecord.State.OPEN)
-                .map(it -> new AlertPolicy.Move(it.id(), it.system().name(), it.cause(), List.of(it.from()), it.to()))
-                .toList();
+    private List<Move> moves() {
+        return journal.values().stream().map(this::toMove).toList();
+    }
+
+    /** As in the agent's journal, a failover that nobody follows any more has ended with its last step. */
+    private Move toMove(FailoverRecord failover) {
+        boolean isOpen = failover.state() == FailoverRecord.State.OPEN && failover.id() > lastAbandonedId;
+        Moment lastStep =
+                failover.steps().stream().map(FailoverRecord.Step::time).reduce(failover.startedAt(), Moment::later);
+        return new Move(
+                failover.id(),
+                failover.system().name(),
+                failover.cause(),
+                failover.isDrain(),
+                List.of(failover.from()),
+                failover.to(),
+                failover.startedAt(),
+                failover.steps().stream()
+                        .filter(it -> it.stage() == Stage.AGREED)
+                        .map(FailoverRecord.Step::time)
+                        .findFirst(),
+                isOpen ? Optional.empty() : Optional.of(lastStep),
+                failover.downtime().map(Downtime::length));
     }
 
     @Override

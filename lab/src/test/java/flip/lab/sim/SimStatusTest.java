@@ -11,9 +11,11 @@ import flip.membership.protocol.Timing;
 import flip.mutant.Mutant;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.FailbackPolicy;
+import flip.systems.catalog.Guard;
 import flip.systems.catalog.Order;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
+import flip.systems.diagnosis.ProblemCode;
 import flip.systems.diagnosis.Verdict;
 import flip.systems.event.Event;
 import flip.systems.forecast.Forecaster;
@@ -24,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -56,13 +59,7 @@ class SimStatusTest {
             sim = SimFixture.with(plain.with(ImmutableList.of(spec)));
             cluster = sim.cluster();
             cluster.servesLeavers(false);
-            monitor = new StatusMonitor(
-                    cluster,
-                    () -> cluster.document(cluster.checks()
-                            .chosenViews()
-                            .highest()
-                            .orElseThrow()
-                            .configVersion()));
+            monitor = monitor(cluster);
             operator = new OperatorPhase(cluster, monitor, cluster.simulation().random("operator"));
             a = sim.host("a");
             b = sim.host("b");
@@ -106,6 +103,13 @@ class SimStatusTest {
         List<SimAlerts.Mail> mails() {
             return monitor.mailbox().delivered();
         }
+    }
+
+    private static StatusMonitor monitor(Cluster cluster) {
+        return new StatusMonitor(
+                cluster,
+                () -> cluster.document(
+                        cluster.checks().chosenViews().highest().orElseThrow().configVersion()));
     }
 
     /** The server a has the casting vote, so b cannot vote it down when its disk stops working. */
@@ -421,6 +425,50 @@ class SimStatusTest {
         assertThat(stage.then(4, it -> {}).senders()).containsExactly("b");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aSuccessorThatRestartsOrStallsBeforeItsMailRaisesNoFalseAlarm(boolean restarts) {
+        Stage stage = withLinger(SimFixture.simConfig(5, 2, TIMING, "10.0.0.50"));
+        stage.then(5, it -> it.a.crash());
+
+        if (restarts) {
+            stage.b.crash();
+            stage.b.start();
+        } else {
+            stage.then(4, it -> it.b.pause(true)).b.resume();
+        }
+        stage.sim.run(20_000);
+
+        assertThat(stage.mails()).singleElement().satisfies(it -> {
+            assertThat(it.movedSystems()).containsExactly(SYSTEM);
+            assertThat(it.codes()).containsExactly(ProblemCode.SERVER_DOWN);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 10})
+    void eachServerMailsTheLossOfAddressesAndGuardedWorkersOnceWhenAllAreServed(int guardSeconds) {
+        String[] data = IntStream.range(0, 12).mapToObj(it -> "d" + it).toArray(String[]::new);
+        SimConfig plain = SimFixture.simConfig(4, 4, TIMING, data);
+        SystemSpec addresses = plain.systems().get(0);
+        SystemSpec workers = SimFixture.system(
+                        "workers", SystemSpec.NoQuorumPolicy.STOP, addresses.servers(), addresses.groups())
+                .with(new Guard(Duration.ofSeconds(guardSeconds), false));
+        SimFixture sim = SimFixture.with(plain.with(ImmutableList.of(addresses, workers)));
+        sim.run(30_000);
+        StatusMonitor monitor = monitor(sim.cluster());
+        sim.run(10_000);
+
+        sim.host("a").crash();
+        sim.run(120_000);
+
+        assertThat(monitor.mailbox().delivered())
+                .anyMatch(it -> it.movedSystems().equals(Set.of(SYSTEM, "workers")))
+                .allSatisfy(it -> assertThat(it.codes()).containsExactly(ProblemCode.SERVER_DOWN))
+                .extracting(it -> it.sender().value())
+                .containsExactlyInAnyOrder("b", "c", "d");
+    }
+
     @Test
     void aRebootSendsNoMail() {
         Stage stage =
@@ -456,10 +504,7 @@ class SimStatusTest {
                 .forEach(it -> it.health().repair(spec, it.id().value().equals(id)));
         promote.accept("a");
         sim.run(20_000);
-        StatusMonitor monitor = new StatusMonitor(
-                cluster,
-                () -> cluster.document(
-                        cluster.checks().chosenViews().highest().orElseThrow().configVersion()));
+        StatusMonitor monitor = monitor(cluster);
         sim.run(1000);
 
         promote.accept("nobody");
@@ -482,10 +527,7 @@ class SimStatusTest {
         SimHost preferred = cluster.host(cluster.holds().all().get(0).server());
         preferred.deliver(new Event.Leave());
         sim.run(20_000);
-        StatusMonitor monitor = new StatusMonitor(
-                cluster,
-                () -> cluster.document(
-                        cluster.checks().chosenViews().highest().orElseThrow().configVersion()));
+        StatusMonitor monitor = monitor(cluster);
         SimHost standIn = cluster.host(cluster.holds().all().get(0).server());
         preferred.start();
         sim.until(() -> cluster.holds().byServer(standIn.id()).isEmpty());
@@ -556,6 +598,11 @@ class SimStatusTest {
                         Mutant.of("flip.systems.failover.FailoverTracker", "&& hasRestarted(move, member)", "&& false"),
                         () -> brokenBy(SimStatusTest::ownerRestartsAtOnce)),
                 new Control(
+                        "a single move waits for others that do not exist",
+                        "I23",
+                        Mutant.of(policy, "if (deferred.isEmpty() ||", "if (true ||"),
+                        () -> brokenBy(SimStatusTest::ownerRestartsAtOnce)),
+                new Control(
                         "only the first fault is told",
                         "I23",
                         Mutant.of(
@@ -573,8 +620,8 @@ class SimStatusTest {
                         "I23",
                         Mutant.of(
                                 policy,
-                                "told.isEmpty() && !isOwed && !hasAlarmed ?",
-                                "!toldAt.plus(Duration.ofSeconds(50)).isBefore(now) ?"),
+                                "return openSince.isEmpty() ?",
+                                "return !toldAt.plus(Duration.ofSeconds(50)).isBefore(now) ?"),
                         () -> brokenBy(() -> new Stage().operator.requireSilence())));
     }
 

@@ -68,6 +68,15 @@ public record Diagnosis(
         return findings.isEmpty() ? Verdict.HEALTHY : Verdict.of(findings.get(0).code());
     }
 
+    public boolean lacksQuorum() {
+        return findings.stream().anyMatch(it -> it.code() == ProblemCode.NO_QUORUM);
+    }
+
+    /** Returns whether this server knows of an address or job that is not served. */
+    public boolean hasOutage() {
+        return findings.stream().anyMatch(it -> it.code().isOutage());
+    }
+
     /** Lists the errors for an operator. Each root cause is followed by its effects. */
     public ImmutableList<Entry> listErrors() {
         return RootCauses.arrange(abridged(true), self);

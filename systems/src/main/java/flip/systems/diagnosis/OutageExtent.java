@@ -33,8 +33,9 @@ final class OutageExtent {
         unservedSince.keySet().retainAll(unserved);
         unserved.forEach(it -> unservedSince.putIfAbsent(it, now));
         told.replaceAll((datum, seenAt) -> unserved.contains(datum) ? now : seenAt);
-        told.values().removeIf(seenAt -> seenAt.plus(LastingErrors.FLAP_WINDOW).isBefore(now));
-        if (startedAt.plus(LastingErrors.DELAY).isAfter(now)) {
+        told.values()
+                .removeIf(seenAt -> seenAt.plus(IncidentTracker.FLAP_WINDOW).isBefore(now));
+        if (startedAt.plus(IncidentTracker.DELAY).isAfter(now)) {
             // The memory of the alerts has no data, so a restart would repeat the alert of each outage.
             noteTold(now, unserved);
         }
@@ -51,7 +52,7 @@ final class OutageExtent {
                 && !told.containsKey(datum(finding))
                 && !unservedSince
                         .getOrDefault(datum(finding), now)
-                        .plus(LastingErrors.DELAY)
+                        .plus(IncidentTracker.DELAY)
                         .isAfter(now);
     }
 

@@ -16,7 +16,7 @@ public record ProblemId(ProblemCode code, String server, String system) implemen
             .thenComparing(ProblemId::system);
 
     /** Returns the id under which alerts know the problem. An outage stays the same one while its owner changes. */
-    ProblemId forAlerts() {
+    public ProblemId forAlerts() {
         return code == ProblemCode.OUTAGE || code == ProblemCode.OWNER_UNFIT ? new ProblemId(code, "", system) : this;
     }
 

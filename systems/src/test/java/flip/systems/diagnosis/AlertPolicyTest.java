@@ -11,7 +11,6 @@ import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Order;
 import flip.systems.diagnosis.Alert.News;
 import flip.systems.diagnosis.AlertPolicy.Memory;
-import flip.systems.diagnosis.AlertPolicy.Move;
 import flip.systems.placement.MoveCause;
 import flip.systems.reconciler.OldConnections;
 import java.time.Duration;
@@ -34,16 +33,42 @@ class AlertPolicyTest {
             Finding.of(ProblemCode.OWNER_UNFIT, OTHER).about(new DatumName("ip", "x"));
     private static final int DAY = 86_400;
 
-    private final List<Move> moves = Lists.newArrayList(move(1, MoveCause.SERVER_DOWN, OTHER, SELF));
     private Moment now = new Moment(0);
+    private final List<Move> moves = Lists.newArrayList(move(1, MoveCause.SERVER_DOWN, OTHER, SELF));
+    private long clusterId = 0xa1;
     private AlertPolicy policy = new AlertPolicy(SELF, now, Memory.EMPTY, Duration.ZERO, moves);
     private ImmutableSortedSet<ServerId> stopped = ImmutableSortedSet.of();
     private OldConnections oldConnections = OldConnections.NONE;
     private boolean isRelayAway;
     private int tries;
 
-    private static Move move(int id, MoveCause cause, ServerId from, ServerId to) {
-        return new Move(id, "ip", cause, List.of(from), List.of(to));
+    private Move move(int id, MoveCause cause, ServerId from, ServerId to) {
+        return new Move(
+                id,
+                "ip",
+                cause,
+                false,
+                List.of(from),
+                List.of(to),
+                now,
+                Optional.of(now),
+                Optional.of(now),
+                Optional.of(Duration.ZERO));
+    }
+
+    /** Returns a move away from b that was decided at that moment. */
+    private Move jobs(int id, Moment decided, boolean isOver, ServerId... to) {
+        return new Move(
+                id,
+                "jobs",
+                MoveCause.SERVER_DOWN,
+                false,
+                List.of(OTHER),
+                List.of(to),
+                decided,
+                Optional.of(decided),
+                Optional.of(now).filter(_ -> isOver),
+                Optional.empty());
     }
 
     /** Returns the alerts that are delivered in so many seconds with these findings. */
@@ -51,7 +76,7 @@ class AlertPolicyTest {
         Diagnosis diagnosis = new Diagnosis(SELF, ImmutableList.copyOf(findings), stopped, 0);
         List<Alert> delivered = new ArrayList<>();
         for (int second = 0; second < seconds; second++) {
-            policy.check(now, diagnosis, moves, oldConnections).ifPresent(alert -> {
+            policy.check(now, diagnosis, moves, oldConnections, clusterId).ifPresent(alert -> {
                 tries++;
                 if (isRelayAway) {
                     policy.failed(now);
@@ -90,7 +115,7 @@ class AlertPolicyTest {
     @Test
     void allMovesFromAServerThatMayHaveStalledWaitUntilThatIsKnown() {
         takeOverFromAServerThatMayHaveStalled();
-        moves.add(new Move(3, "job", MoveCause.SERVER_DOWN, List.of(OTHER), List.of(SELF)));
+        moves.add(jobs(3, now, true, SELF));
         assertThat(during(3, DOWN)).isEmpty();
 
         oldConnections = OldConnections.NONE;
@@ -136,6 +161,78 @@ class AlertPolicyTest {
         assertThat(during(1, NO_WITNESS, DOWN))
                 .singleElement()
                 .satisfies(it -> assertThat(it.failovers()).contains(2L));
+    }
+
+    @Test
+    void aMoveWaitsForTheRestOfItsIncidentAndForAStatusThatShowsItsEnd() {
+        Moment decided = now;
+        moves.addAll(List.of(move(2, MoveCause.SERVER_DOWN, OTHER, SELF), jobs(3, decided, false, SELF)));
+        assertThat(during(12, DOWN)).isEmpty();
+
+        moves.set(2, jobs(3, decided, true, SELF));
+
+        assertThat(during(2, DOWN, Finding.of(ProblemCode.OUTAGE, SELF).in("jobs")))
+                .isEmpty();
+        assertThat(during(100, DOWN)).extracting(Alert::failovers).containsExactly(ImmutableList.of(2L, 3L));
+    }
+
+    @Test
+    void aMoveWaitsForTheRestOfItsIncidentForThirtySecondsAtMost() {
+        moves.addAll(List.of(move(2, MoveCause.SERVER_DOWN, OTHER, SELF), jobs(3, now, false, SELF)));
+
+        assertThat(during(30)).isEmpty();
+        assertThat(during(1)).extracting(Alert::failovers).containsExactly(ImmutableList.of(2L));
+    }
+
+    @Test
+    void aMoveWaitsNeitherForAnEarlierIncidentNorForDataThatNoServerCanTake() {
+        moves.add(jobs(2, now, false, SELF));
+        during(60);
+
+        moves.addAll(List.of(move(3, MoveCause.SERVER_DOWN, OTHER, SELF), jobs(4, now, false)));
+
+        assertThat(during(1, DOWN)).extracting(Alert::failovers).containsExactly(ImmutableList.of(3L));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "NO_CLUSTER, 10, WARNING",
+        "NODE_STALLED, 10, WARNING",
+        "NO_CLUSTER, 31, CRITICAL",
+        "NODE_STALLED, 31, CRITICAL"
+    })
+    void anAlertWaitsForAViewAndAFreshStatusForThirtySecondsAtMost(ProblemCode code, int seconds, Alert.Level level) {
+        takeOverFromAServerThatMayHaveStalled();
+        during(1, DOWN);
+        oldConnections = OldConnections.NONE;
+
+        List<Alert> alerts = during(seconds, Finding.of(code));
+        alerts.addAll(during(1, DOWN));
+
+        assertThat(alerts).extracting(Alert::level).containsExactly(level);
+    }
+
+    @Test
+    void theKeyStaysUpToTheAllClearThroughARestartAndARecovery() {
+        List<Alert> alerts = during(100, DOWN);
+        restart(Duration.ZERO);
+        clusterId = 0;
+        alerts.addAll(during(100, Finding.of(ProblemCode.NO_CLUSTER)));
+        clusterId = 0xb2;
+        alerts.addAll(during(100));
+
+        assertThat(alerts)
+                .extracting(Alert::level)
+                .containsExactly(Alert.Level.WARNING, Alert.Level.CRITICAL, Alert.Level.OK);
+        assertThat(alerts).extracting(Alert::key).containsOnly("flip-00000000000000a1");
+        assertThat(during(100, DOWN)).extracting(Alert::key).containsExactly("flip-00000000000000b2");
+    }
+
+    @Test
+    void aMoveThatGetsNoAllClearIsOnlyInformation() {
+        moves.add(move(2, MoveCause.LEADER_CHANGED, OTHER, SELF));
+
+        assertThat(during(200)).extracting(Alert::level).containsExactly(Alert.Level.INFO);
     }
 
     @Test
@@ -334,7 +431,7 @@ class AlertPolicyTest {
 
     @Test
     void anOutageThatAnEarlierVersionHasToldWithItsOwnerIsNotRepeated() {
-        Memory memory = new Memory(ImmutableSortedSet.of(UNFIT.id(), UNSERVED.id()), ImmutableList.of());
+        Memory memory = new Memory(ImmutableSortedSet.of(UNFIT.id(), UNSERVED.id()), ImmutableList.of(), "");
         policy = new AlertPolicy(SELF, now, memory, Duration.ZERO, moves);
 
         assertThat(during(100, UNFIT, UNSERVED)).isEmpty();

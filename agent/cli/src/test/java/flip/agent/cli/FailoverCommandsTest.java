@@ -92,8 +92,8 @@ class FailoverCommandsTest {
     }
 
     @Test
-    void whyPointsFromAFailbackToTheFailure() throws IOException {
-        assertThat(run("why")).startsWith("Failover 2:").contains("flip why --id 1");
+    void whyTellsTheFailureAndPointsToItsFailback() throws IOException {
+        assertThat(run("why")).startsWith("Failover 1:").containsIgnoringWhitespaces("flip why --id 2");
     }
 
     @ParameterizedTest

@@ -55,20 +55,21 @@ class WhyIncidentTest {
     }
 
     @Test
-    void theFailbackPointsToTheWholeFailure() throws IOException {
+    void aFailbackDoesNotHideTheFailure() throws IOException {
         crash(Duration.ofSeconds(8), "a1", "a2");
         cluster.runFor(20);
 
-        String failback = run("why");
-        String id = failback.replaceFirst("(?s).*`flip why --id (\\d+)`.*", "$1");
+        String failure = run("why");
+        String id = failure.replaceFirst("(?s).*--id\\s+(\\d+)`.*", "$1");
 
         // A job that moves twice, because its preferred server is the second to return, counts once.
-        assertThat(failback)
-                .contains("Affected: 4 addresses and 2 jobs.")
-                .containsIgnoringWhitespaces("for the last failure (a1 and a2 went down).");
-        assertThat(run("why --id " + id))
+        assertThat(failure)
                 .startsWith("Cause: a1 and a2 went down.\nAffected: 4 addresses and 2 jobs.")
-                .contains("The slowest move:\nFailover " + id + ":");
+                .containsIgnoringWhitespaces("Moved as planned since then: 4 addresses and 2 jobs.");
+        assertThat(run("why --id " + id))
+                .doesNotStartWith("Cause: a1 and a2 went down.")
+                .contains("Affected: 4 addresses and 2 jobs.", "Failover " + id + ":")
+                .doesNotContain("since then");
     }
 
     @Test

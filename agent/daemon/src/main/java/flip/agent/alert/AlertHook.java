@@ -1,6 +1,6 @@
 package flip.agent.alert;
 
-import com.google.common.collect.Lists;
+import com.google.common.base.Ascii;
 import flip.agent.api.AgentUnavailableException;
 import flip.agent.api.Assessment;
 import flip.agent.api.EventCode;
@@ -17,13 +17,17 @@ import flip.membership.protocol.ServerId;
 import flip.systems.catalog.Program;
 import flip.systems.diagnosis.Alert;
 import flip.systems.diagnosis.AlertPolicy;
+import flip.systems.diagnosis.Move;
 import flip.systems.diagnosis.ProblemCode;
+import flip.systems.diagnosis.ProblemId;
 import flip.systems.event.RunOutcome;
 import flip.systems.reconciler.ScriptEnvironment;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.time.ZonedDateTime;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,6 +36,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,7 +67,9 @@ public final class AlertHook implements AutoCloseable {
     private Program lastProgram = Program.NONE;
 
     private Instant toldAt = Instant.EPOCH;
-    private ErrorHistory history = new ErrorHistory(Instant.now());
+
+    /** The words of the root causes that alerts have named since the last all-clear. */
+    private final Map<ProblemId, String> toldCauses = new LinkedHashMap<>();
 
     /** Subject of the first try that has failed since the last success. */
     private Optional<String> undelivered = Optional.empty();
@@ -123,9 +130,9 @@ public final class AlertHook implements AutoCloseable {
         try {
             Assessment now = state.get();
             if (!now.report().isLeaving()) {
-                history.observe(Instant.now(), now.diagnosis());
                 List<Failover> journal = failovers.get();
-                current.check(now(), now.diagnosis(), moves(journal), now.oldConnections())
+                long clusterId = Long.parseUnsignedLong(now.report().clusterId(), 16);
+                current.check(now(), now.diagnosis(), moves(journal), now.oldConnections(), clusterId)
                         .ifPresent(it -> send(current, hook, it, now, journal));
             }
         } catch (AgentUnavailableException e) {
@@ -137,45 +144,39 @@ public final class AlertHook implements AutoCloseable {
     private AlertPolicy newPolicy() {
         AlertMemoryFile.Stored stored = memoryFile.read();
         toldAt = stored.toldAt();
-        history = new ErrorHistory(Instant.now());
-        if (!stored.memory().errors().isEmpty()) {
-            history.resumeIncident();
-        }
+        toldCauses.clear();
         return new AlertPolicy(
                 self, now(), stored.memory(), Duration.between(toldAt, Instant.now()), moves(failovers.get()));
     }
 
-    private static List<AlertPolicy.Move> moves(List<Failover> journal) {
-        return journal.stream()
-                .filter(it -> it.endedAt() != null)
-                .map(it -> new AlertPolicy.Move(
-                        it.id(),
-                        it.system(),
-                        it.cause(),
-                        Lists.transform(it.from(), ServerId::new),
-                        Lists.transform(it.to(), ServerId::new)))
-                .toList();
+    private static List<Move> moves(List<Failover> journal) {
+        Instant origin = Instant.now().minusNanos(now().nanos());
+        return journal.stream().map(it -> it.toMove(origin)).toList();
     }
 
     private void send(AlertPolicy sender, Program hook, Alert alert, Assessment now, List<Failover> journal) {
         String subject;
+        String summary;
         String text;
         try {
-            Harm harm = new Harm(alert, now, journal, history);
-            subject = AlertSubject.of(alert, now, harm.endedFailovers());
-            text = programs.isShipped(hook) ? mail(alert, now, harm) : status(now);
-            history.markTold(now);
+            AlertSummary words =
+                    new AlertSummary(alert, now, journal, toldCauses, now(), ZonedDateTime.now(ZoneId.systemDefault()));
+            subject = words.subject();
+            summary = words.text();
+            text = programs.isShipped(hook) ? mail(summary, now) : status(now);
+            toldCauses.putAll(AlertSummary.causes(now));
         } catch (RuntimeException e) { // The policy would wait for the end of this alert for ever.
             sender.failed(now());
             throw e;
         }
-        Threads.reportIfFails(programs.runOwn(hook, variables(self, subject), text, TIMEOUT)
+        Threads.reportIfFails(programs.runOwn(
+                        hook, variables(self, alert.level(), alert.key(), subject, summary), text, TIMEOUT)
                 .thenAccept(outcome -> schedule(Duration.ZERO, () -> ended(sender, alert, subject, outcome))));
     }
 
     /** The text for a person. */
-    private String mail(Alert alert, Assessment now, Harm harm) {
-        return new AlertSummary(alert, now, harm, history, ZoneId.systemDefault()).text()
+    private String mail(String summary, Assessment now) {
+        return summary
                 + undelivered.map(it -> "\n" + LATE + it + "\n").orElse("")
                 + "\nThe status now:\n\n"
                 + statusText.apply(now.report().withoutCaveats());
@@ -194,7 +195,7 @@ public final class AlertHook implements AutoCloseable {
             log.info("the alert was sent: {}", subject);
             sender.delivered(now());
             if (alert.news() == Alert.News.ALL_CLEAR) {
-                history.clear();
+                toldCauses.clear();
             }
             problems = List.of();
             undelivered = Optional.empty();
@@ -217,21 +218,26 @@ public final class AlertHook implements AutoCloseable {
         return new Moment(System.nanoTime());
     }
 
-    private static Map<String, String> variables(ServerId self, String subject) {
-        return Map.of(
-                ScriptEnvironment.EVENT,
-                EVENT,
-                "FLIP_SERVER",
-                self.value(),
-                "FLIP_SUBJECT",
-                TextSanitizer.printable(subject));
+    private static Map<String, String> variables(
+            ServerId self, Alert.Level level, String key, String subject, String summary) {
+        Map<String, String> variables = new HashMap<>();
+        variables.put(ScriptEnvironment.EVENT, EVENT);
+        variables.put("FLIP_SERVER", self.value());
+        variables.put("FLIP_SEVERITY", Ascii.toLowerCase(level.name()));
+        variables.put("FLIP_ALERT_KEY", key);
+        variables.put("FLIP_SUBJECT", TextSanitizer.printable(subject));
+        variables.put(
+                "FLIP_SUMMARY", summary.lines().map(TextSanitizer::printable).collect(Collectors.joining("\n")));
+        return variables;
     }
 
     /** Sends a test alert. {@code FLIP_TEST} lets a hook report a partial failure, which is not tried again. */
     public static CompletableFuture<RunOutcome> sendTest(ProgramRunner programs, ServerId self, Program hook) {
-        Map<String, String> variables = new HashMap<>(variables(self, "flip on " + self + ": a test"));
+        String text = "This is a test alert from `flip doctor`.\n";
+        Map<String, String> variables =
+                variables(self, Alert.Level.INFO, "flip-test", "flip on " + self + ": a test", text);
         variables.put("FLIP_TEST", "1");
-        return programs.runOwn(hook, variables, "This is a test alert from `flip doctor`.\n", TIMEOUT);
+        return programs.runOwn(hook, variables, text, TIMEOUT);
     }
 
     /** Has a shipped hook check its arguments, its file of options and curl, without sending anything. */

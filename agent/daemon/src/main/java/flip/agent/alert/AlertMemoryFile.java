@@ -11,6 +11,7 @@ import flip.systems.diagnosis.ProblemId;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,13 +30,15 @@ final class AlertMemoryFile {
      * The content of the file.
      *
      * @param toldAt time of day of the last alert, as in ISO 8601
+     * @param key absent before version 3.0
      */
-    private record Content(List<ProblemId> errors, List<Long> untoldFailovers, String toldAt) {
+    private record Content(List<ProblemId> errors, List<Long> untoldFailovers, String toldAt, String key) {
         Content {
             // The code of a later version is read as null.
             errors = errors.stream().filter(it -> it.code() != null).toList();
             untoldFailovers = List.copyOf(untoldFailovers);
             toldAt = Instant.parse(toldAt).toString();
+            key = Objects.requireNonNullElse(key, "");
         }
     }
 
@@ -60,7 +63,9 @@ final class AlertMemoryFile {
                     .map(text -> ApiJson.read(text, Content.class))
                     .map(it -> new Stored(
                             new AlertPolicy.Memory(
-                                    ImmutableSortedSet.copyOf(it.errors()), ImmutableList.copyOf(it.untoldFailovers())),
+                                    ImmutableSortedSet.copyOf(it.errors()),
+                                    ImmutableList.copyOf(it.untoldFailovers()),
+                                    it.key()),
                             Instant.parse(it.toldAt())))
                     .orElse(Stored.NOTHING);
         } catch (DataDirException | RuntimeException e) { // Gson wraps what the record's constructor throws.
@@ -84,7 +89,7 @@ final class AlertMemoryFile {
         AlertPolicy.Memory memory = wanted.memory();
         try {
             file.write(ApiJson.write(new Content(
-                    memory.errors().asList(), memory.untold(), wanted.toldAt().toString())));
+                    memory.errors().asList(), memory.untold(), wanted.toldAt().toString(), memory.key())));
             written = wanted;
             hasFailed = false;
         } catch (DataDirException e) {

@@ -3,6 +3,7 @@ package flip.agent.alert;
 import com.google.common.base.Ascii;
 import flip.agent.api.Assessment;
 import flip.agent.api.Failover;
+import flip.agent.api.IncidentReport;
 import flip.agent.api.Names;
 import flip.agent.api.StatusReport.OutageReport;
 import flip.membership.protocol.ServerId;
@@ -18,9 +19,6 @@ import java.util.stream.Stream;
 
 /** Makes the subject of an alert. It says the effect first, because a phone shows only the first few words. */
 final class AlertSubject {
-    /** Stands for a failover that the journal no longer has. */
-    static final String FORGOTTEN_FAILOVER = "an address or job has failed over to this server";
-
     private static final int MAX_NAMED_SERVERS = 3;
 
     private AlertSubject() {}
@@ -28,7 +26,7 @@ final class AlertSubject {
     /**
      * Returns one line for an alert.
      *
-     * @param failovers those of the incident that the journal still has
+     * @param failovers those of the incident that the journal still has, oldest first
      */
     static String of(Alert alert, Assessment state, List<Failover> failovers) {
         List<String> parts = new ArrayList<>(errors(alert, state));
@@ -38,30 +36,34 @@ final class AlertSubject {
             boolean isHealthy = state.diagnosis().verdict() == Verdict.HEALTHY;
             parts.add(0, isHealthy ? "healthy again" : "healthy again, apart from planned maintenance");
         }
-        int moves = alert.failovers().size();
-        if (moves > 1 && areSeveralAway(state)) {
-            // One move out of so many says little, and the body sums them up.
-            parts.add(moves + " failovers");
-        } else if (moves > 0) {
-            Optional<Failover> last = failovers.stream()
-                    .filter(it -> it.id() == alert.failovers().get(moves - 1))
-                    .findFirst();
-            parts.add(last.map(Failover::summary).orElse(FORGOTTEN_FAILOVER)
-                    + (moves > 1 ? " (the last of " + moves + " moves)" : ""));
-            last.flatMap(it -> othersAffected(it, failovers)).ifPresent(parts::add);
+        if (!alert.failovers().isEmpty()) {
+            parts.add(moves(state, failovers));
         }
         return "flip on " + state.report().server() + ": " + String.join("; ", parts);
     }
 
-    private static Optional<String> othersAffected(Failover named, List<Failover> failovers) {
-        List<String> others = failovers.stream()
-                .map(Failover::names)
-                .filter(it -> !it.equals(named.names()))
-                .distinct()
-                .toList();
-        return others.stream()
-                .findFirst()
-                .map(it -> "also affected: " + it + (others.size() > 1 ? ", among others" : ""));
+    /** Names a single move. Of several, it counts the addresses and jobs, and says whether they have all arrived. */
+    static String moves(Assessment state, List<Failover> failovers) {
+        if (failovers.isEmpty()) {
+            return "an address or job has failed over to this server";
+        }
+        if (!areSeveral(failovers)) {
+            return failovers.getLast().summary();
+        }
+        IncidentReport incident = IncidentReport.of(failovers);
+        String moved =
+                incident.affected() + " failed over" + (areSeveralAway(state) ? "" : ", because " + incident.cause());
+        if (incident.countWaiting() > 0) {
+            return moved + "; still not served: " + incident.countWaiting();
+        }
+        boolean areServed = state.diagnosis().findings().stream()
+                .noneMatch(it -> isCritical(it) || it.code() == ProblemCode.NOT_HELD);
+        return moved + (areServed ? "; all are served" : "; not all may be served");
+    }
+
+    /** Returns whether the failovers concern different addresses or jobs. */
+    static boolean areSeveral(List<Failover> failovers) {
+        return failovers.stream().map(Failover::names).distinct().count() > 1;
     }
 
     /**
@@ -75,7 +77,7 @@ final class AlertSubject {
                 .or(alert::headline);
     }
 
-    static boolean isCritical(Finding finding) {
+    private static boolean isCritical(Finding finding) {
         return Verdict.of(finding.code()) == Verdict.CRITICAL;
     }
 

@@ -1,14 +1,20 @@
 package flip.agent.api;
 
+import com.google.common.collect.Lists;
+import flip.membership.protocol.Moment;
+import flip.membership.protocol.ServerId;
+import flip.systems.diagnosis.Move;
 import flip.systems.failover.FailoverRecord;
 import flip.systems.failover.Stage;
 import flip.systems.placement.MoveCause;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,6 +98,30 @@ public record Failover(
                 true,
                 steps,
                 advice);
+    }
+
+    /**
+     * Returns this failover as the core knows it.
+     *
+     * @param origin the time of day at which the core's clock showed zero
+     */
+    public Move toMove(Instant origin) {
+        Function<String, Moment> moment = time -> new Moment(0).plus(Duration.between(origin, Instant.parse(time)));
+        return new Move(
+                id,
+                system,
+                cause,
+                drain,
+                Lists.transform(from, ServerId::new),
+                Lists.transform(to, ServerId::new),
+                moment.apply(startedAt),
+                steps.stream()
+                        .filter(it -> it.step() == Stage.AGREED)
+                        .map(Step::time)
+                        .findFirst()
+                        .map(moment),
+                Optional.ofNullable(endedAt).map(moment),
+                Optional.ofNullable(gapMs).map(Duration::ofMillis));
     }
 
     /** What moved, for people. */

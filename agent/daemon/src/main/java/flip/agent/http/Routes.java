@@ -14,6 +14,7 @@ import flip.agent.api.ApiJson;
 import flip.agent.api.BadRequestException;
 import flip.agent.api.Caller;
 import flip.agent.api.CommandRequest;
+import flip.agent.api.IncidentReport;
 import flip.agent.api.MetricsResponse;
 import flip.agent.api.RecoveryReport;
 import flip.agent.api.StatusReport;
@@ -55,6 +56,7 @@ final class Routes {
                 get("/v1/events", READ, this::events, "after"),
                 get("/v1/elections", READ, this::elections, "after"),
                 get("/v1/failovers", READ, request -> Response.ok(service.failovers())),
+                get("/v1/incidents", READ, request -> Response.ok(IncidentReport.all(service.failovers()))),
                 get("/v1/plan", READ, this::plan, "down", "up"),
                 get("/v1/explain", READ, this::explain, "system", "datum"),
                 post("/v1/orders", WRITE, this::execute),

@@ -1,11 +1,12 @@
-// The list of failovers, and the story of one.
+// The list of incidents, the failovers of one incident, and the story of one failover.
 
 import { html } from "./lib.js";
 import { nounOf } from "./model.js";
-import { clock, count, duration, names } from "./format.js";
+import { byName, clock, count, duration, names } from "./format.js";
 import { Dialog, Note, Prose, Section, State, Table, usePage, usePaging } from "./widgets.js";
 
 const PAGE_SIZE = 5;
+const MOVES_PAGE_SIZE = 10;
 const MAX_NAMES = 20;
 const UNITS = [
   [1000, 1],
@@ -44,13 +45,17 @@ function gap({ ended_at, gap_ms, upper_bound }) {
   return `up to ${duration(Math.ceil(gap_ms / unit) * unit)}`;
 }
 
+const COLUMNS = ["When", "What moved", "Cause", "Downtime"];
+
 export function Failovers() {
-  const [shown, pager] = usePaging([...usePage().failovers].reverse(), PAGE_SIZE);
-  const table = html`
-    <${Table} kind="failovers" columns=${["When", "What moved", "Cause", "Downtime"]}>
-      ${shown.map((failover) => html`<${Row} key=${failover.id} failover=${failover} />`)}
-    <//>
-  `;
+  const [shown, pager] = usePaging(usePage().incidents.toReversed(), PAGE_SIZE);
+  const row = (incident) => {
+    const [first] = incident.failovers;
+    return incident.failovers.length === 1
+      ? html`<${FailoverRow} key=${first.id} failover=${first} />`
+      : html`<${IncidentRow} key=${first.id} incident=${incident} />`;
+  };
+  const table = html`<${Table} kind="failovers" columns=${COLUMNS}>${shown.map(row)}<//>`;
   return html`
     <${Section} title="Failovers and moves" tools=${pager}>
       <div class="panel">${shown.length > 0 ? table : html`<p class="empty">This server has not seen a failover or a move yet.</p>`}</div>
@@ -58,16 +63,46 @@ export function Failovers() {
   `;
 }
 
-function Row({ failover }) {
-  const { status, open } = usePage();
-  const showStory = () => open(html`<${Story} failover=${failover} />`);
+function Row({ first, what, where, cause, downtime, dialog }) {
+  const { open } = usePage();
   return html`
     <tr>
-      <th scope="row"><button class="link" onClick=${showStory}>${clock(failover.started_at)}</button></th>
-      <td><b>${subject(failover, status)}</b> ${route(failover)}</td>
-      <td><${State} tone=${isFailure(failover) ? "warn" : "info"}><${Prose} text=${failover.reason} /><//></td>
-      <td>${gap(failover)}</td>
+      <th scope="row"><button class="link" onClick=${() => open(dialog)}>${clock(first.started_at)}</button></th>
+      <td><b>${what}</b> ${where}</td>
+      <td><${State} tone=${isFailure(first) ? "warn" : "info"}><${Prose} text=${cause} /><//></td>
+      <td>${downtime}</td>
     </tr>
+  `;
+}
+
+function FailoverRow({ failover }) {
+  return html`
+    <${Row} first=${failover} what=${subject(failover, usePage().status)} where=${route(failover)} cause=${failover.reason}
+      downtime=${gap(failover)} dialog=${html`<${Story} failover=${failover} />`} />
+  `;
+}
+
+function IncidentRow({ incident }) {
+  const { failovers, affected, cause, slowest_id } = incident;
+  const servers = (side) => names([...new Set(failovers.flatMap((it) => it[side]))].sort(byName));
+  return html`
+    <${Row} first=${failovers[0]} what=${affected} where="from ${servers("from")} to ${servers("to")}" cause=${cause}
+      downtime=${gap(failovers.find(({ id }) => id === slowest_id))} dialog=${html`<${Moves} incident=${incident} />`} />
+  `;
+}
+
+function Moves({ incident: opened }) {
+  // An incident that is under way gets more moves.
+  const isOpened = ({ failovers }) => failovers.some(({ id }) => id === opened.failovers[0].id);
+  const { affected, failovers } = usePage().incidents.find(isOpened) ?? opened;
+  const [shown, pager] = usePaging(failovers, MOVES_PAGE_SIZE);
+  return html`
+    <${Dialog} title="The moves of ${affected}">
+      <${Table} kind="failovers" columns=${COLUMNS}>
+        ${shown.map((failover) => html`<${FailoverRow} key=${failover.id} failover=${failover} />`)}
+      <//>
+      ${pager}
+    <//>
   `;
 }
 

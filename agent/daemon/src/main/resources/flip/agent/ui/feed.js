@@ -12,11 +12,11 @@ const MAX_PAGE_EVENTS = 1000;
 /** Most events that the page keeps. The time line does not know the time before them. */
 const MAX_EVENTS = 5000;
 
-/** Publishes `{status, caller, failovers, events, receivedAt, overdue, error}` upon each change. */
+/** Publishes `{status, caller, incidents, failovers, events, receivedAt, overdue, error}` upon each change. */
 export class Feed {
   #api;
   #listener;
-  #state = { failovers: [], events: [] };
+  #state = { incidents: [], failovers: [], events: [] };
   #timer;
   #stream;
   #polling = false;
@@ -72,7 +72,8 @@ export class Feed {
       changes.events = await this.#withNewEvents(events);
       if (this.#eventAt >= this.#historyAt || this.#polledAt - this.#historyAt > HISTORY_PERIOD_MS) {
         this.#historyAt = performance.now();
-        changes.failovers = await this.#api.get("v1/failovers");
+        changes.incidents = await this.#api.get("v1/incidents");
+        changes.failovers = changes.incidents.flatMap((it) => it.failovers).toSorted((a, b) => a.id - b.id);
       }
       this.#publish(changes);
       if (this.#listener && !this.#stream && !document.hidden) this.#follow();

@@ -20,15 +20,19 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class AlertMemoryFileTest {
-    private static final Stored STORED = new Stored(
-            new AlertPolicy.Memory(
-                    ImmutableSortedSet.of(new ProblemId(ProblemCode.UNFIT, "b", "ip")), ImmutableList.of(7L)),
-            Instant.parse("2027-01-04T03:00:00Z"));
+    private static final Stored STORED = stored("flip-00000000000000a1");
 
     private final Path folder;
 
     AlertMemoryFileTest(@TempDir Path folder) {
         this.folder = folder;
+    }
+
+    private static Stored stored(String key) {
+        return new Stored(
+                new AlertPolicy.Memory(
+                        ImmutableSortedSet.of(new ProblemId(ProblemCode.UNFIT, "b", "ip")), ImmutableList.of(7L), key),
+                Instant.parse("2027-01-04T03:00:00Z"));
     }
 
     @Test
@@ -48,7 +52,7 @@ class AlertMemoryFileTest {
     void theFileOfEachReleaseIsRead() {
         assertThat(Release.having("alerts.json"))
                 .allSatisfy(it ->
-                        assertThat(new AlertMemoryFile(it.folder()).read()).isEqualTo(STORED));
+                        assertThat(new AlertMemoryFile(it.folder()).read()).isEqualTo(stored("")));
     }
 
     @ParameterizedTest

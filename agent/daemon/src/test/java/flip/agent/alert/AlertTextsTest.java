@@ -4,26 +4,30 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Lists;
 import flip.agent.api.ApiJson;
 import flip.agent.api.Assessment;
 import flip.agent.api.Failover;
 import flip.agent.api.Problem;
 import flip.agent.api.StatusReport;
+import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.DatumName;
-import flip.systems.diagnosis.Alert;
-import flip.systems.diagnosis.Alert.News;
+import flip.systems.catalog.Order;
 import flip.systems.diagnosis.AlertPolicy;
 import flip.systems.diagnosis.Diagnosis;
 import flip.systems.diagnosis.Finding;
 import flip.systems.diagnosis.ProblemCode;
+import flip.systems.diagnosis.ProblemId;
 import flip.systems.reconciler.OldConnections;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,10 +46,16 @@ class AlertTextsTest {
              warnings: [{code: config_warning, fields: {}}, {code: witness_decided, fields: {}}]}
             """, StatusReport.class);
 
-    private Instant now = Instant.parse("2027-01-05T03:00:00Z");
-    private ErrorHistory history = new ErrorHistory(now);
+    private static final Instant START = Instant.parse("2027-01-05T03:00:00Z");
+
     private final List<Failover> journal = new ArrayList<>();
-    private Assessment state = stateWith();
+    private final Map<ProblemId, String> toldCauses = new LinkedHashMap<>();
+    private final List<Mail> mails = new ArrayList<>();
+    private Instant now = START;
+    private AlertPolicy policy = policyWith();
+    private OldConnections oldConnections = OldConnections.NONE;
+
+    private record Mail(String subject, String summary) {}
 
     @Test
     void aFailoverHasItsOwnTimeAndDowntime() {
@@ -53,7 +63,7 @@ class AlertTextsTest {
         failOver(1600);
         pass(2, DOWN);
 
-        assertThat(summary(alert(News.NONE, 1L))).isEqualTo("""
+        assertThat(summary()).isEqualTo("""
                 What happened: ip/10.0.0.50 moved from web1 to web2, because web1 is down.
                 When: 2027-01-05 04:01:00 CET
                 Downtime: up to 1.6 s
@@ -65,10 +75,10 @@ class AlertTextsTest {
     void aFailoverAfterAMereStallSaysThatTheConnectionsWereKept() {
         pass(60);
         failOver(1600);
-        pass(4);
         keepConnectionsOf("10.0.0.50");
+        pass(4);
 
-        assertThat(summary(alert(News.NONE, 1L))).startsWith("""
+        assertThat(summary()).startsWith("""
                 What happened: ip/10.0.0.50 moved from web1 to web2, because web1 is down.
                   web1 was back within seconds, so the open connections of ip/10.0.0.50 were kept.
                 """);
@@ -78,25 +88,26 @@ class AlertTextsTest {
     void theConnectionsOfAnIpv6AddressThatMovedAlongAreNotSaidToBeKept() {
         pass(60);
         record("ip", List.of("10.0.0.50", "fd00::50"), "web1", "server_down", 1600, true);
-        pass(4);
         keepConnectionsOf("10.0.0.50");
+        pass(4);
 
-        assertThat(summary(alert(News.NONE, 1L)))
-                .contains("the open IPv4 connections of ip/10.0.0.50 and 1 more were kept.");
+        assertThat(summary()).contains("the open IPv4 connections of ip/10.0.0.50 and 1 more were kept.");
     }
 
     private void keepConnectionsOf(String address) {
-        OldConnections kept =
+        oldConnections =
                 new OldConnections(ImmutableSortedSet.of(), ImmutableSortedSet.of(new DatumName("ip", address)));
-        state = new Assessment(state.report(), state.diagnosis(), state.texts(), kept);
     }
 
     @Test
     void anAllClearDuringMaintenanceSaysSo() {
-        pass(60, Finding.of(ProblemCode.PAUSED));
+        pass(32, DOWN);
+        pass(
+                60,
+                Finding.of(ProblemCode.PAUSED)
+                        .with(new Finding.Detail.Ordered(Order.pause(new Order.Metadata("ann", 0, 1_800_000, "")))));
 
-        assertThat(AlertSubject.of(alert(News.ALL_CLEAR), state, journal))
-                .isEqualTo("flip on web2: healthy again, apart from planned maintenance");
+        assertThat(subject()).isEqualTo("flip on web2: healthy again, apart from planned maintenance");
     }
 
     @Test
@@ -105,9 +116,9 @@ class AlertTextsTest {
         pass(60);
         failOver(1600);
         pass(600, DOWN);
-        pass(30, DOWN, second);
+        pass(32, DOWN, second);
 
-        assertThat(summary(alertOf(second)))
+        assertThat(summary())
                 .contains("When: since 2027-01-05 04:11:02 CET", "Downtime: none")
                 .doesNotContain("moved");
     }
@@ -117,9 +128,9 @@ class AlertTextsTest {
         pass(60);
         pass(10, DOWN, UNSERVED);
         pass(20);
-        pass(30, DOWN);
+        pass(32, DOWN);
 
-        assertThat(summary(alertOf(DOWN))).contains("When: since 2027-01-05 04:01:32 CET", "Downtime: none");
+        assertThat(summary()).contains("When: since 2027-01-05 04:01:32 CET", "Downtime: none");
     }
 
     @Test
@@ -127,10 +138,10 @@ class AlertTextsTest {
         pass(60);
         pass(20, UNSERVED);
         pass(6);
-        pass(10, unservedOn("web2"));
+        pass(14, unservedOn("web2"));
 
-        assertThat(summary(alertOf(unservedOn("web2"))))
-                .contains("since 2027-01-05 04:01:00", "about 30 s so far", "NOW, because clients are not served");
+        assertThat(summary())
+                .contains("since 2027-01-05 04:01:00", "about 34 s so far", "NOW, because clients are not served");
     }
 
     @Test
@@ -139,12 +150,12 @@ class AlertTextsTest {
         failOver(12_000);
         pass(12, DOWN, UNSERVED);
         pass(30, DOWN);
-        history.markTold(state);
         pass(40, DOWN, UNSERVED);
-        pass(30);
+        pass(120);
 
-        assertThat(summary(alert(News.ALL_CLEAR))).isEqualTo("""
-                What happened: flip no longer reports "web1 server_down".
+        assertThat(summary()).isEqualTo("""
+                What happened: flip no longer reports "web1 owner_unfit".
+                  flip no longer reports "web1 server_down".
                   Earlier, ip/10.0.0.50 moved from web1 to web2, because web1 is down.
                 When: from 2027-01-05 04:01:00 CET to 2027-01-05 04:02:22 CET
                 Downtime: about 52 s without service
@@ -157,27 +168,23 @@ class AlertTextsTest {
         pass(60);
         record("ip", "10.0.0.50", "web1", "server_down", 2000, false);
         pass(20, DOWN, UNSERVED);
-        history.markTold(state);
         pass(20);
         record("ip", "10.0.0.50", "web2", "lease_lost", 37_500, true);
         pass(38, NO_QUORUM);
         pass(30);
 
-        assertThat(summary(alert(News.ALL_CLEAR)))
-                .contains("Downtime: about 58 s without service", "possibly more", "could not measure");
+        assertThat(summary()).contains("Downtime: about 58 s without service", "possibly more", "could not measure");
     }
 
     @Test
     void anAllClearIncludesAnOutageThatCameBackMuchLater() {
         pass(60);
         pass(40, UNSERVED);
-        history.markTold(state);
         pass(200, DOWN);
         pass(40, UNSERVED);
-        history.markTold(state);
         pass(30);
 
-        assertThat(summary(alert(News.ALL_CLEAR))).contains("Downtime: about 80 s without service");
+        assertThat(summary()).contains("Downtime: about 80 s without service");
     }
 
     @Test
@@ -185,11 +192,12 @@ class AlertTextsTest {
         pass(60);
         record("ip", "10.0.0.50", "web2", "lease_lost", 37_500, true);
         record("billing", "run", "web1", "server_down", 38_000, true);
-        pass(38, NO_QUORUM);
+        pass(36, NO_QUORUM);
         pass(2);
 
-        assertThat(subject(alert(News.NONE, 2L))).contains("billing/run moved", "also affected: ip/10.0.0.50");
-        assertThat(summary(alert(News.NONE, 2L)))
+        assertThat(subject())
+                .endsWith("1 address and 1 job failed over, because web1 went down; web1 is down; all are served");
+        assertThat(summary())
                 .contains("ip/10.0.0.50 came back", "up to 37.5 s", "billing/run moved", "Downtime: up to 38 s");
     }
 
@@ -197,13 +205,14 @@ class AlertTextsTest {
     void anOutageThatGoesOnCountsFromTheCrashAndLeadsTheSubject() {
         pass(60);
         failOver(2000);
-        record("billing", "run", "web1", "server_down", 13_000, true);
+        record("billing", "run", "web1", "server_down", 15_000, true);
         pass(2);
         pass(14, DOWN, UNSERVED);
 
-        assertThat(summary(alert(News.NONE, 2L))).contains("Downtime: about 16 s so far");
-        assertThat(subject(alert(News.NONE, 2L)))
-                .startsWith("flip on web2: critical: web1 owner_unfit; billing/run moved");
+        assertThat(summary()).contains("Downtime: about 16 s so far");
+        assertThat(subject())
+                .startsWith("flip on web2: critical: web1 owner_unfit; 1 address and 1 job failed over")
+                .endsWith("not all may be served");
     }
 
     @Test
@@ -211,10 +220,10 @@ class AlertTextsTest {
         Finding witness = Finding.of(ProblemCode.WITNESS_UNREACHED, new ServerId("web2"));
         pass(60);
         pass(24, witness);
-        pass(6, witness, NO_QUORUM);
+        pass(8, witness, UNSERVED);
 
-        assertThat(subject(alertOf(witness))).matches("flip on web2: critical: +no_quorum; web2 witness_unreached");
-        assertThat(summary(alertOf(witness))).containsSubsequence("no_quorum", "witness_unreached", "about 6 s", "NOW");
+        assertThat(subject()).matches("flip on web2: critical: web1 owner_unfit; web2 witness_unreached");
+        assertThat(summary()).containsSubsequence("owner_unfit", "witness_unreached", "about 8 s", "NOW");
     }
 
     @Test
@@ -223,10 +232,10 @@ class AlertTextsTest {
         failOver(1600);
         pass(2, UNSERVED.about(JOB));
         pass(60);
-        pass(30, JOB_MISSING);
+        pass(32, JOB_MISSING);
 
-        assertThat(summary(alertOf(JOB_MISSING)))
-                .contains("When: since 2027-01-05 04:02:02", "about 30 s so far")
+        assertThat(summary())
+                .contains("When: since 2027-01-05 04:02:02", "about 32 s so far")
                 .doesNotContain("moved");
     }
 
@@ -236,7 +245,7 @@ class AlertTextsTest {
         pass(20, UNSERVED.about(JOB));
         pass(30, JOB_MISSING);
 
-        assertThat(summary(alertOf(JOB_MISSING))).contains("When: since 2027-01-05 04:01:00", "about 50 s so far");
+        assertThat(summary()).contains("When: since 2027-01-05 04:01:00", "about 32 s so far");
     }
 
     @Test
@@ -246,13 +255,12 @@ class AlertTextsTest {
         Finding here =
                 Finding.of(ProblemCode.SCRIPT_FAILED, new ServerId("web2")).about(JOB);
 
-        pass(30, JOB_MISSING, elsewhere);
-        assertThat(subject(alertOf(JOB_MISSING)))
-                .endsWith("critical: billing/run is not served: its script, job or driver failed on web1");
+        pass(32, JOB_MISSING, elsewhere);
+        assertThat(subject()).endsWith("critical: billing/run is not served: its script, job or driver failed on web1");
 
-        pass(2, JOB_MISSING, elsewhere, here);
-        assertThat(summary(alertOf(JOB_MISSING)))
-                .startsWith("What happened: billing/run is not served: web2 script_failed");
+        policy = policyWith();
+        pass(32, JOB_MISSING, elsewhere, here);
+        assertThat(summary()).startsWith("What happened: billing/run is not served: web2 script_failed");
     }
 
     @Test
@@ -262,93 +270,92 @@ class AlertTextsTest {
         record("billing", "run", "web1", "datum_failed", 157, true);
         pass(2);
 
-        assertThat(summary(alert(News.NONE, 1L)))
-                .contains("When: 2027-01-05 04:01:00", "Downtime: about 131 s without service");
+        assertThat(summary()).contains("When: 2027-01-05 04:01:00", "Downtime: about 131 s without service");
     }
 
     @Test
     void anOutageThatIsOlderThanTheAgentMayBeLongerThanItHasSeen() {
-        pass(30, UNSERVED);
+        pass(32, UNSERVED);
 
-        assertThat(summary(alertOf(UNSERVED)))
-                .contains("about 30 s so far", "possibly more, before this agent started");
+        assertThat(summary()).contains("about 32 s so far", "possibly more, before this agent started");
     }
 
     @Test
     void nothingFromBeforeAnAllClearBelongsToTheNextIncident() {
         Finding unhealthy = Finding.of(ProblemCode.UNFIT, new ServerId("web1"));
-        pass(10, unhealthy);
+        pass(8, unhealthy);
         failOver(1600);
+        pass(2, unhealthy);
         pass(30);
-        history.clear();
+        assertThat(subject()).endsWith("healthy again");
 
         pass(30, unhealthy);
 
-        assertThat(summary(alertOf(unhealthy))).contains("When: since 2027-01-05 04:00:42 CET", "Downtime: none");
+        assertThat(summary()).contains("When: since 2027-01-05 04:00:42 CET", "Downtime: none");
     }
 
     @Test
     void theSubjectCountsWhatIsNotServed() {
         Finding first = UNSERVED.about(new DatumName("ip", "10.0.0.50"));
-        pass(30, first, UNSERVED.about(new DatumName("ip", "10.0.0.51")));
+        pass(32, first, UNSERVED.about(new DatumName("ip", "10.0.0.51")));
 
-        assertThat(AlertSubject.of(alertOf(first), state, journal)).endsWith("(one of 2 that are not served)");
+        assertThat(subject()).endsWith("(one of 2 that are not served)");
     }
 
     @Test
     void aServerWithoutAQuorumClaimsNoDowntime() {
         pass(60);
-        pass(30, NO_QUORUM);
-        history.markTold(state);
-        assertThat(summary(alertOf(NO_QUORUM))).contains("possibly about 30 s so far", "clients may not be served");
+        pass(32, NO_QUORUM);
+        assertThat(summary()).contains("possibly about 32 s so far", "clients may not be served");
 
         pass(30);
 
-        assertThat(summary(alert(News.ALL_CLEAR))).contains("Downtime: unknown for about 30 s");
+        assertThat(summary()).contains("Downtime: unknown for about 32 s");
     }
 
     @Test
     void aServerThatWasCutOffDuringAFailoverClaimsNoDowntime() {
         pass(60);
         record("ip", "10.0.0.50", "web1", "server_down", 30_000, false);
-        pass(30, NO_QUORUM);
-        history.markTold(state);
+        pass(32, NO_QUORUM);
         pass(30);
 
-        assertThat(summary(alert(News.ALL_CLEAR))).contains("Downtime: unknown for about 30 s", "could not measure");
+        assertThat(summary()).contains("Downtime: unknown for about 32 s", "could not measure");
     }
 
     @Test
     void aRestartedAgentSaysWhatItCannotKnow() {
-        history = new ErrorHistory(now);
-        pass(2);
-        assertThat(summary(alert(News.ALL_CLEAR))).contains("When: before this agent started at 2027-01-05 04:00:00");
+        policy = policyWith(DOWN.id());
+        pass(32);
+        assertThat(summary())
+                .contains(
+                        "When: 2027-01-05 04:00:00 CET or earlier",
+                        "Downtime: none since this agent started, and unknown before");
 
-        history = new ErrorHistory(now);
-        pass(30, DOWN);
+        policy = policyWith();
+        pass(32, DOWN);
 
-        assertThat(summary(alertOf(DOWN))).contains("CET or earlier");
+        assertThat(summary()).contains("CET or earlier");
     }
 
     @Test
     void theAllClearAfterARestartCountsTheOutageThatTheNewAgentHasSeen() {
-        history.resumeIncident();
+        policy = policyWith(DOWN.id());
         pass(10, DOWN);
-        assertThat(summary(alertOf(DOWN))).contains("Downtime: none since this agent started, and unknown before");
 
         pass(20, DOWN, UNSERVED);
         pass(30);
 
-        assertThat(summary(alert(News.ALL_CLEAR)))
+        assertThat(summary())
                 .contains("or earlier", "about 20 s without service", "possibly more, before this agent started");
     }
 
     @Test
     void aSplitBrainCannotWaitAlthoughItIsNotCritical() {
         Finding conflict = Finding.of(ProblemCode.ADDRESS_CONFLICT);
-        pass(30, conflict);
+        pass(32, conflict);
 
-        assertThat(summary(alertOf(conflict))).contains("Action needed: NOW");
+        assertThat(summary()).contains("Action needed: NOW");
     }
 
     @ParameterizedTest
@@ -359,9 +366,9 @@ class AlertTextsTest {
             6 | s1, s2, s3 and 3 more are down
             """)
     void theSubjectNamesTheServersThatAreDown(int count, String words) {
-        pass(30, IntStream.rangeClosed(1, count).mapToObj(it -> down("s" + it)).toArray(Finding[]::new));
+        pass(32, IntStream.rangeClosed(1, count).mapToObj(it -> down("s" + it)).toArray(Finding[]::new));
 
-        assertThat(AlertSubject.of(alertOf(down("s1")), state, journal)).isEqualTo("flip on web2: degraded: " + words);
+        assertThat(subject()).isEqualTo("flip on web2: degraded: " + words);
     }
 
     @Test
@@ -369,20 +376,47 @@ class AlertTextsTest {
         failOver(1600);
         pass(2, DOWN, down("web3"));
 
-        assertThat(AlertSubject.of(alert(News.NONE, 1L), state, journal))
-                .startsWith("flip on web2: web1 and web3 are down; ip/10.0.0.50 moved");
+        assertThat(subject()).startsWith("flip on web2: web1 and web3 are down; ip/10.0.0.50 moved");
     }
 
     @Test
-    void theSubjectAfterTheLossOfManyServersOnlyCountsTheFailovers() {
+    void theSubjectAfterTheLossOfManyServersOnlyCountsWhatMoved() {
         record("ip", "10.0.0.50", "s1", "server_down", 1600, true);
         record("mail", "10.0.0.60", "s2", "server_down", 1600, true);
         record("dns", "10.0.0.53", "s3", "server_down", 1600, true);
         Finding suspected = Finding.of(ProblemCode.SERVER_SUSPECTED, new ServerId("s4"));
         pass(2, down("s1"), down("s2"), down("s3"), suspected, down("s5"));
 
-        assertThat(subject(alert(News.NONE, 1L, 2L, 3L)))
-                .isEqualTo("flip on web2: s1, s2, s3 and 2 more are down or do not answer; 3 failovers");
+        assertThat(subject())
+                .isEqualTo(
+                        "flip on web2: s1, s2, s3 and 2 more are down or do not answer; 3 addresses failed over; all are served");
+    }
+
+    @Test
+    void theLossOfAddressesAndGuardedJobsIsOneMailThatCountsThem() {
+        pass(60);
+        record("ip", List.of("10.0.0.50", "10.0.0.51"), "web1", "server_down", 1600, true);
+        record("billing", List.of("a", "b", "c"), "web1", "server_down", 5000, true);
+        pass(4, DOWN, JOB_MISSING);
+        pass(100, DOWN);
+
+        assertThat(mails)
+                .extracting(Mail::subject)
+                .containsExactly(
+                        "flip on web2: 2 addresses and 3 jobs failed over, because web1 went down; all are served");
+    }
+
+    @Test
+    void theMailAfterTheLongestWaitCountsWhatHasNotArrived() {
+        pass(60);
+        record("ip", List.of("10.0.0.50", "10.0.0.51"), "web1", "server_down", 1600, true);
+        record("billing", List.of("a", "b", "c"), "web1", "server_down", 90_000, true);
+        pass(80, DOWN, JOB_MISSING);
+
+        assertThat(mails).hasSize(1);
+        assertThat(subject())
+                .contains("critical: ")
+                .endsWith("2 addresses and 3 jobs failed over, because web1 went down; still not served: 3");
     }
 
     @Test
@@ -393,13 +427,39 @@ class AlertTextsTest {
         assertThat(Objects.requireNonNull(report.witness()).risk()).isEmpty();
     }
 
+    /** Lets time pass with these findings, and collects the mails as the hook would word them. */
     private void pass(int seconds, Finding... findings) {
-        state = stateWith(findings);
+        Assessment state = stateWith(findings);
         Instant end = now.plusSeconds(seconds);
         while (now.isBefore(end)) {
             now = now.plus(AlertPolicy.CHECK_PERIOD);
-            history.observe(now, state.diagnosis());
+            List<Failover> known = journal.stream().map(this::asOfNow).toList();
+            policy.check(moment(), state.diagnosis(), Lists.transform(known, it -> it.toMove(START)), oldConnections, 1)
+                    .ifPresent(alert -> {
+                        AlertSummary words = new AlertSummary(
+                                alert, state, known, toldCauses, moment(), now.atZone(ZoneId.of("Europe/Berlin")));
+                        mails.add(new Mail(words.subject(), words.text()));
+                        toldCauses.putAll(AlertSummary.causes(state));
+                        policy.delivered(moment());
+                    });
         }
+    }
+
+    private Failover asOfNow(Failover failover) {
+        return Instant.parse(Objects.requireNonNull(failover.endedAt())).isAfter(now)
+                ? ApiJson.read(
+                        ApiJson.write(failover).replaceAll("(ended_at|gap_ms)\": [^,]+", "$1\": null"), Failover.class)
+                : failover;
+    }
+
+    private Moment moment() {
+        return new Moment(Duration.between(START, now).toNanos());
+    }
+
+    /** Returns the policy of an agent that starts now, and has told these errors before. */
+    private AlertPolicy policyWith(ProblemId... told) {
+        AlertPolicy.Memory memory = new AlertPolicy.Memory(ImmutableSortedSet.copyOf(told), ImmutableList.of(), "");
+        return new AlertPolicy(new ServerId("web2"), moment(), memory, Duration.ZERO, List.of());
     }
 
     private void failOver(long millis) {
@@ -429,30 +489,20 @@ class AlertTextsTest {
         journal.add(ApiJson.read(json, Failover.class));
     }
 
-    private String subject(Alert alert) {
-        return AlertSubject.of(alert, state, new Harm(alert, state, journal, history).endedFailovers());
+    private String subject() {
+        return mails.getLast().subject();
     }
 
-    private String summary(Alert alert) {
-        return new AlertSummary(
-                        alert, state, new Harm(alert, state, journal, history), history, ZoneId.of("Europe/Berlin"))
-                .text();
+    private String summary() {
+        return mails.getLast().summary();
     }
 
-    private static Assessment stateWith(Finding... findings) {
+    private Assessment stateWith(Finding... findings) {
         return new Assessment(
                 REPORT,
                 new Diagnosis(new ServerId("web2"), ImmutableList.copyOf(findings), ImmutableSortedSet.of(), 0),
                 it -> Problem.of(it.code(), it.id().server() + " " + it.code().label()),
-                OldConnections.NONE);
-    }
-
-    private static Alert alert(News news, Long... failovers) {
-        return new Alert(news, ImmutableSortedSet.of(), Optional.empty(), ImmutableList.copyOf(failovers));
-    }
-
-    private static Alert alertOf(Finding error) {
-        return new Alert(News.CHANGED, ImmutableSortedSet.of(error.id()), Optional.of(error), ImmutableList.of());
+                oldConnections);
     }
 
     private static Finding down(String server) {

@@ -11,7 +11,7 @@ import flip.agent.api.ApiJson;
 import flip.agent.api.CommandException;
 import flip.agent.api.CommandResponse;
 import flip.agent.api.EventRecord;
-import flip.agent.api.Failover;
+import flip.agent.api.IncidentReport;
 import flip.agent.api.Reports;
 import flip.agent.api.StatusReport;
 import flip.agent.api.Tokens;
@@ -66,7 +66,7 @@ class RoutesTest {
 
     /** Real answers leave many lists empty, and show few values of an enum. */
     @ParameterizedTest
-    @ValueSource(classes = {StatusReport.class, EventRecord.class, Failover.class, CommandResponse.class})
+    @ValueSource(classes = {StatusReport.class, EventRecord.class, IncidentReport.class, CommandResponse.class})
     void theFileHasEachMemberAndValue(Type type) {
         if (type instanceof ParameterizedType generic) {
             Stream.of(generic.getActualTypeArguments()).forEach(this::theFileHasEachMemberAndValue);

@@ -5,6 +5,7 @@ import com.google.common.collect.Streams;
 import flip.agent.api.ApiJson;
 import flip.agent.api.Explanation;
 import flip.agent.api.Failover;
+import flip.agent.api.IncidentReport;
 import flip.agent.api.StatusReport;
 import flip.agent.cli.common.AdminClient;
 import flip.agent.cli.common.CliException;
@@ -36,7 +37,8 @@ import picocli.CommandLine.Spec;
         name = "why",
         description = {
             "Explains the last failover, or why an address is where it is.",
-            "Shows the last failover or planned move as a timeline, with advice on what would have"
+            "Shows the last failover that a failure has caused, and mentions the planned moves since. If nothing has"
+                    + " failed, it shows the last planned move. You get a timeline, with advice on what would have"
                     + " shortened the downtime. Run it on the new owner, which has the most accurate times.",
             "If several failovers happened together, as after the loss of a rack, it first sums up which servers"
                     + " failed and what moved where, and then shows the timeline of the slowest move.",
@@ -115,32 +117,42 @@ public final class WhyCommand implements Callable<Integer> {
                                             all.get(0).id(),
                                             all.get(all.size() - 1).id()));
         }
-        Failover last = matching.get(matching.size() - 1);
         if (json) {
-            out.println(ApiJson.write(last));
+            out.println(ApiJson.write(matching.getLast()));
             return 0;
         }
-        Incident incident = incidentOf(last, filtered);
+        // The failback would often hide the failure that the reader looks for.
+        Failover last = Streams.findLast(
+                        matching.stream().filter(it -> it.cause().isUnplanned()))
+                .orElse(matching.getLast());
+        IncidentReport incident = incidentOf(last, filtered);
         Failover shown = id.isPresent() ? last : incident.slowest();
         List<String> lines = new ArrayList<>();
         if (incident.failovers().size() > 1) {
             lines.addAll(overview(incident, shown, all.get(0)));
         }
         lines.addAll(timeline(shown, status.server()));
-        // The failback often hides the failure that the reader looks for.
-        Streams.findLast(matching.stream().filter(it -> it.cause().isFailure()))
-                .filter(it -> !incident.failovers().contains(it))
-                .ifPresent(it -> lines.addAll(pointerTo(incidentOf(it, filtered), status.server())));
+        List<Failover> since =
+                matching.stream().filter(it -> it.id() > last.id()).toList();
+        if (!since.isEmpty()) {
+            IncidentReport latest = incidentOf(since.getLast(), filtered);
+            lines.add("");
+            lines.add("Moved as planned since then: %s. Run `flip why --id %d` for the latest (%s)."
+                    .formatted(IncidentReport.of(since).affected(), latest.slowestId(), latest.cause()));
+        }
         lines.forEach(line -> out.println(Terminal.wrapped(line, COLUMNS)));
         return 0;
     }
 
-    /** A reader who names an address asks for its last move alone. */
-    private Incident incidentOf(Failover failover, List<Failover> journal) {
-        return filter.datum().isPresent() ? new Incident(List.of(failover)) : Incident.around(failover, journal);
+    /** A reader who names an address asks for one move of it alone. */
+    private IncidentReport incidentOf(Failover failover, List<Failover> journal) {
+        return IncidentReport.all(filter.datum().isPresent() ? List.of(failover) : journal).stream()
+                .filter(it -> it.failovers().contains(failover))
+                .findFirst()
+                .orElseThrow();
     }
 
-    private static List<String> overview(Incident incident, Failover shown, Failover oldestRemembered) {
+    private static List<String> overview(IncidentReport incident, Failover shown, Failover oldestRemembered) {
         List<String> lines = new ArrayList<>(new IncidentText(incident).lines(COLUMNS));
         if (oldestRemembered.id() > 1 && incident.failovers().contains(oldestRemembered)) {
             lines.add("More may have moved, because this agent remembers no failover before number %d."
@@ -151,16 +163,6 @@ public final class WhyCommand implements Callable<Integer> {
             lines.add("The slowest move:");
         }
         return lines;
-    }
-
-    private static List<String> pointerTo(Incident failure, String self) {
-        Failover slowest = failure.slowest();
-        String cause = failure.failovers().size() > 1 ? new IncidentText(failure).cause() : slowest.reason();
-        String pointer = "Run `flip why --id %d` for the last failure (%s).".formatted(slowest.id(), cause);
-        // Only the server that has failed may know why, for instance after a pause.
-        return slowest.from().contains(self) && !slowest.advice().isEmpty()
-                ? List.of(pointer, slowest.advice())
-                : List.of(pointer);
     }
 
     /** What {@code --json} prints for an address or job. */

@@ -2,7 +2,10 @@ package flip.systems.diagnosis;
 
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
 import com.google.common.collect.Sets;
+import com.google.common.collect.TreeRangeSet;
 import flip.membership.protocol.Moment;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,12 +13,14 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The errors of a cluster that are worth an alert, because they have outlasted a failover or a restart.
+ * Follows the status of a cluster, to know which errors count for an alert, and which {@link Incident} they belong to.
+ * The times are only as exact as the checks of the status.
  *
  * <p>An error begins to count when it has been present for {@link #DELAY} without a break, and stops counting when it
  * has been absent for as long. These refinements keep that from losing alerts, or sending needless ones:
@@ -32,7 +37,7 @@ import java.util.TreeSet;
  *       alert. For the same reason, the symptom of an outage waits for that outage to count.
  * </ul>
  */
-final class LastingErrors {
+final class IncidentTracker {
     /** Time for which an error must be present before it counts, and absent before it no longer does. */
     static final Duration DELAY = Duration.ofSeconds(30);
 
@@ -47,6 +52,9 @@ final class LastingErrors {
 
     /** Longest time for which a symptom waits for its outage, which may be too short to ever count. */
     private static final Duration MAX_SYMPTOM_WAIT = Duration.ofMinutes(1);
+
+    /** Most outages that are kept of a service that flaps for days. */
+    private static final int MAX_OUTAGES = 10_000;
 
     /**
      * The history of an error.
@@ -90,6 +98,9 @@ final class LastingErrors {
     /** The errors that are present, that count, or that were present within {@link #FLAP_WINDOW}. */
     private final Map<ProblemId, Presence> recent = new TreeMap<>();
 
+    /** When each of them began, apart from the breaks of one that flaps or counts. An all-clear ends them. */
+    private final Map<ProblemId, Moment> beganAt = new TreeMap<>();
+
     private Set<ProblemId> present;
 
     /** Those of the present errors that no reboot excuses. */
@@ -107,9 +118,15 @@ final class LastingErrors {
     /** Last moment at which there was an error. */
     private Moment unhealthyAt;
 
+    private final RangeSet<Moment> outages = TreeRangeSet.create();
+    private final RangeSet<Moment> withoutQuorum = TreeRangeSet.create();
+    private Moment checkedAt;
+
     /** Begins with the errors that counted before a restart, as if they had just been seen. */
-    LastingErrors(Moment now, Set<ProblemId> earlier) {
+    IncidentTracker(Moment now, Set<ProblemId> earlier) {
         earlier.forEach(it -> recent.put(it, Presence.beginning(now)));
+        earlier.forEach(it -> beganAt.put(it, now));
+        checkedAt = now;
         present = earlier;
         lasting.addAll(earlier);
         unhealthyAt = now;
@@ -118,6 +135,7 @@ final class LastingErrors {
     /** Takes the diagnosis of this moment, and returns the errors that count, by their {@link ProblemId#forAlerts}. */
     ImmutableSortedSet<ProblemId> update(Moment now, Diagnosis diagnosis) {
         observe(now, diagnosis);
+        noteOutage(now, diagnosis);
         standIns.removeIf(it -> isDue(it, now));
         while (!changesBy(now).isEmpty()) { // An error that begins to count ends its stand-ins.
             for (ProblemId id : changesBy(now.plus(GROUP_WINDOW))) {
@@ -141,6 +159,32 @@ final class LastingErrors {
             }
         }
         return ImmutableSortedSet.copyOf(lasting);
+    }
+
+    /** Returns when an error began, unless it is only planned. */
+    Optional<Moment> beginOf(Finding error) {
+        return Optional.ofNullable(beganAt.get(error.id().forAlerts()));
+    }
+
+    Incident incidentSince(Moment first, List<Move> journal) {
+        return Incident.since(first, journal, outages, withoutQuorum);
+    }
+
+    /** Forgets an incident whose all-clear was delivered. */
+    void close() {
+        beganAt.keySet().retainAll(present);
+        outages.clear();
+        withoutQuorum.clear();
+    }
+
+    Moment unhealthyAt() {
+        return unhealthyAt;
+    }
+
+    /** Returns whether such an error is present but has not lasted, so that it may well end by itself. */
+    boolean hasFresh(Set<ProblemCode> codes) {
+        return !hasLasted(Verdict.CRITICAL, checkedAt)
+                && Sets.difference(present, lasting).stream().anyMatch(it -> codes.contains(it.code()));
     }
 
     /** Returns whether any error is present, apart from planned ones. */
@@ -173,10 +217,13 @@ final class LastingErrors {
                 .removeIf(it -> !before.contains(it.getKey())
                         && !lasting.contains(it.getKey())
                         && it.getValue().seenAt().plus(FLAP_WINDOW).isBefore(now));
+        beganAt.keySet().retainAll(recent.keySet());
         for (ProblemId id : present) {
             if (!before.contains(id)) {
                 boolean resumes = isRecent(id) && id.code().mayFlap();
                 recent.put(id, resumes ? presence(id).resumed(now) : Presence.beginning(now));
+                // A server that was away for its reboot a minute before it crashes has not been down since then.
+                beganAt.merge(id, now, (known, _) -> resumes || lasting.contains(id) ? known : now);
             }
             recent.put(id, presence(id).continued(now, !unexcused.contains(id)));
         }
@@ -188,6 +235,17 @@ final class LastingErrors {
             }
         }
         unhealthyAt = hasErrors() ? now : unhealthyAt;
+    }
+
+    private void noteOutage(Moment now, Diagnosis diagnosis) {
+        if (diagnosis.lacksQuorum() || diagnosis.hasOutage()) {
+            RangeSet<Moment> times = diagnosis.lacksQuorum() ? withoutQuorum : outages;
+            times.add(Range.closedOpen(checkedAt, now));
+            if (times.asRanges().size() > MAX_OUTAGES) {
+                times.remove(times.asRanges().iterator().next());
+            }
+        }
+        checkedAt = now;
     }
 
     private void classify(Diagnosis diagnosis) {
