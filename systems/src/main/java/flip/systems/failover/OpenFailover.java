@@ -85,8 +85,10 @@ final class OpenFailover {
 
     private List<DatumName> data = List.of();
     private List<ServerId> to = List.of();
-    private Moment assignedAt = Moment.NEVER;
     private Moment waitsSince = Moment.NEVER;
+
+    /** When the groups were first assigned to this server. */
+    private Moment givenAt = Moment.FOREVER;
 
     /** Whether this server has been up all the time. */
     private boolean isObserved;
@@ -210,6 +212,7 @@ final class OpenFailover {
         part.reason = reason;
         part.failedDriver = failedDriver;
         part.to = to;
+        part.givenAt = givenAt;
         part.isObserved = isObserved;
         part.paused = paused;
         part.stalled = stalled;
@@ -247,7 +250,7 @@ final class OpenFailover {
         }
         if (paused && !plan().revision().isPaused()) {
             if (id.isEmpty()) {
-                meter.restart(now, ofNewPlan.copy()); // The gap begins only now.
+                meter.restart(now, ofNewPlan); // The gap begins only now.
             } else {
                 wait.note(Delay.PAUSE);
             }
@@ -370,7 +373,9 @@ final class OpenFailover {
 
     private void retarget(Moment now, List<ServerId> target) {
         to = target;
-        assignedAt = now;
+        if (to.contains(self)) {
+            givenAt = Moment.earlier(givenAt, now);
+        }
         waitsSince = now;
         acquired = 0;
         changed = true;
@@ -469,7 +474,7 @@ final class OpenFailover {
         meter.end(now, owner, plan(), isServerDown);
         if (owner.equals(self)) {
             if (!from.equals(self) || timeline().has(Stage.RELEASED)) { // Otherwise it may never have let go of them.
-                groups.forEach(it -> context.givenAt().put(it, assignedAt));
+                groups.forEach(it -> context.givenAt().put(it, givenAt));
             }
             if (cause != MoveCause.LEASE_LOST && meter.downtime().isPresent()) {
                 String first = groups.iterator().next().group();
