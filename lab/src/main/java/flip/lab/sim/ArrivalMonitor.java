@@ -81,7 +81,7 @@ final class ArrivalMonitor implements SimHost.Listener {
             return;
         }
         Duration since = Objects.requireNonNull(installedAt.get(before.view().clusterId(), before.epoch()));
-        waits.get(host.id()).removeIf(it -> !hasSameWork(it.placed(), plan));
+        waits.get(host.id()).removeIf(it -> !isStillOrdered(it, plan));
         for (PlacedGroup placed : plan.groups().values()) {
             List<Move> moves = placed.configuredData().stream()
                     .map(it -> new Move(it.name(), before.owners(it.name()), placed.owners()))
@@ -94,11 +94,14 @@ final class ArrivalMonitor implements SimHost.Listener {
         }
     }
 
-    private static boolean hasSameWork(PlacedGroup former, Plan plan) {
+    /** A command gives up once its item goes elsewhere. */
+    private static boolean isStillOrdered(Wait wait, Plan plan) {
+        PlacedGroup former = wait.placed();
         PlacedGroup placed = plan.groups().get(former.name());
         return placed != null
                 && placed.group().data().equals(former.group().data())
-                && placed.spec().steps().equals(former.spec().steps());
+                && placed.spec().steps().equals(former.spec().steps())
+                && wait.moves().stream().allMatch(it -> it.isReflectedIn(placed.owners()));
     }
 
     @Override

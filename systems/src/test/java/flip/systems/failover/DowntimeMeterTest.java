@@ -75,6 +75,6 @@ class DowntimeMeterTest {
         tooShort.endAsReported(at(11_000), id("c"), Duration.ofMillis(1500), PLAN, true);
 
         assertThat(plausible.downtime()).contains(new Downtime(Duration.ofMillis(5900), true));
-        assertThat(tooShort.downtime()).contains(new Downtime(Duration.ofMillis(6000), true));
+        assertThat(tooShort.downtime()).contains(new Downtime(Duration.ofSeconds(6), true));
     }
 }
