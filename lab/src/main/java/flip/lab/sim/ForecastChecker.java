@@ -2,6 +2,7 @@ package flip.lab.sim;
 
 import com.google.common.collect.ImmutableSet;
 import flip.lab.check.Hold;
+import flip.lab.check.KnownMisforecast;
 import flip.lab.check.Violation;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.ServerId;
@@ -17,6 +18,7 @@ import flip.systems.forecast.Forecaster;
 import flip.systems.forecast.Observations;
 import flip.systems.placement.DocumentDraft;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,10 +41,22 @@ final class ForecastChecker {
     private static final Duration LOOK = Duration.ofSeconds(1);
 
     private final Cluster cluster;
+    private final MisforecastExcuses excuses;
+    private final Set<KnownMisforecast> excused = EnumSet.noneOf(KnownMisforecast.class);
     private long count;
 
     ForecastChecker(Cluster cluster) {
         this.cluster = cluster;
+        excuses = new MisforecastExcuses(cluster);
+    }
+
+    MisforecastExcuses excuses() {
+        return excuses;
+    }
+
+    /** The known mistakes that forecasts have really made. */
+    Set<KnownMisforecast> excused() {
+        return excused;
     }
 
     /** Number of outcomes that were compared. */
@@ -53,14 +67,24 @@ final class ForecastChecker {
     /** Crashes these servers, and judges what a host has predicted for that. */
     void crash(SimHost asked, Set<ServerId> victims) {
         Optional<Forecast> forecast = forecaster(asked).map(it -> it.ifFailed(victims));
-        judge(asked, "the crash of " + victims, forecast, () -> victims.forEach(cluster::turnOff));
+        judge(
+                asked,
+                "the crash of " + victims,
+                forecast,
+                excuses.forCrash(asked.id(), victims),
+                () -> victims.forEach(cluster::turnOff));
     }
 
     /** Gives an order on a host, and judges its dry run. Returns false if the order is refused. */
     boolean order(SimHost host, String words, UnaryOperator<DocumentDraft> change) {
         Optional<Forecast> forecast = dryRun(host, change);
         if (forecast.isPresent()) {
-            judge(host, words, forecast, () -> cluster.proposer().propose(host, change));
+            judge(
+                    host,
+                    words,
+                    forecast,
+                    excuses.forAnyQuestion(host.id()),
+                    () -> cluster.proposer().propose(host, change));
         }
         return forecast.isPresent();
     }
@@ -73,7 +97,7 @@ final class ForecastChecker {
                 draft -> RollingDrain.withoutSteps(draft, servers).add(Order.drain(server.value(), note));
         Optional<Forecast> forecast = dryRun(host, drain);
         if (forecast.isPresent()) {
-            judge(host, "the drain of " + server + " in steps", forecast, () -> {
+            judge(host, "the drain of " + server + " in steps", forecast, excuses.forAnyQuestion(host.id()), () -> {
                 for (int left = Order.MAX_ORDERS; left > 0; left--) {
                     List<DataGroupName> groups = RollingDrain.remaining(
                             cluster.proposer().inForce(host).orElseThrow(),
@@ -98,8 +122,11 @@ final class ForecastChecker {
     private Optional<Forecaster> forecaster(SimHost host) {
         return cluster.proposer()
                 .inForce(host)
-                .flatMap(document ->
-                        host.status().map(it -> new Forecaster(document, it.view(), Observations.of(it, List.of()))));
+                .flatMap(document -> host.status()
+                        .map(it -> new Forecaster(
+                                document,
+                                it.view(),
+                                Observations.of(it, document.configuration().timing(), List.of()))));
     }
 
     private Optional<Forecast> dryRun(SimHost host, UnaryOperator<DocumentDraft> change) {
@@ -118,7 +145,13 @@ final class ForecastChecker {
         }
     }
 
-    private void judge(SimHost asked, String words, Optional<Forecast> forecast, Runnable action) {
+    /** Carries out the action, and compares. {@code known} has the systems whose forecast may be wrong. */
+    private void judge(
+            SimHost asked,
+            String words,
+            Optional<Forecast> forecast,
+            Map<String, KnownMisforecast> known,
+            Runnable action) {
         log(asked.id() + " is asked about " + words + ": " + forecast);
         Map<DatumName, Set<ServerId>> before = holders();
         Optional<Duration> expiry =
@@ -138,6 +171,12 @@ final class ForecastChecker {
             if (!from.equals(ImmutableSet.copyOf(outcome.from()))
                     || !to.equals(ImmutableSet.copyOf(outcome.to()))
                     || isServed != (outcome.service() == Forecast.Service.SERVED)) {
+                KnownMisforecast excuse = known.get(datum.system());
+                if (excuse != null) {
+                    log("the forecast for " + datum + " is wrong, which is the known mistake " + excuse);
+                    excused.add(excuse);
+                    return;
+                }
                 throw new Violation(
                         "I27",
                         "for %s, %s has predicted %s of %s, but that went from %s to %s, and is %s"

@@ -3,6 +3,7 @@ package flip.lab.sim;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import flip.lab.check.Availability;
+import flip.lab.check.KnownMisforecast;
 import flip.lab.check.Violation;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
@@ -69,11 +70,17 @@ final class ForecastTrial {
         return report(violation);
     }
 
+    /** The known mistakes that the forecasts of this run have made. */
+    Set<KnownMisforecast> excused() {
+        return checker.excused();
+    }
+
     private void playRound() {
         List<SimHost> off =
                 cluster.hosts().stream().filter(it -> !it.isRunning()).toList();
         if (running().isEmpty() || (!off.isEmpty() && random.nextInt(3) == 0)) {
             boolean startsAll = random.nextBoolean();
+            checker.excuses().agentStarts();
             (startsAll ? off : List.of(any(off))).forEach(it -> cluster.turnOn(it.id()));
             checker.awaitCalm();
             return;
@@ -118,6 +125,7 @@ final class ForecastTrial {
         List<ServerId> cut = any(List.of(List.of(), cluster.servers(), List.of(any(cluster.servers()))));
         checker.log("the witness is away for " + cut);
         cut.forEach(it -> cluster.witness().cut(it, true));
+        checker.excuses().witnessChanged();
         cluster.run(WITNESS_TEST_TIME);
         checker.awaitCalm();
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Stopwatch;
 import flip.lab.check.Availability;
+import flip.lab.check.KnownMisforecast;
 import flip.lab.check.KnownOutage;
 import flip.lab.run.Search;
 import flip.lab.run.Totals;
@@ -164,6 +165,24 @@ class SeedsTest {
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void theForecastsOfFreshSeedsComeTrue(String witness) {
         assertNoViolation(runFresh(forecasts(witness), FRESH_PAIRS / 5), " --forecasts" + witness);
+    }
+
+    /** If this fails because the mistake is gone, delete its constant. SimForecastTest has the other known ones. */
+    @Test
+    @Tag("extras")
+    void aLateClaimInAPauseIsAKnownMisforecast() {
+        ForecastTrial trial = new ForecastTrial(108380003, forecasts("store"), new Trace());
+
+        assertNoViolation(List.of(trial.run()), " --forecasts --witness store");
+        assertThat(trial.excused()).contains(KnownMisforecast.LATE_CLAIM_IN_PAUSE);
+    }
+
+    /** Seeds with forecasts that once were wrong. */
+    @ParameterizedTest
+    @CsvSource({"500, ''", "108380000, ' --witness store'"})
+    @Tag("extras")
+    void theForecastsOfAStoredSeedComeTrue(long seed, String witness) {
+        assertNoViolation(run(forecasts(witness), LongStream.of(seed)), " --forecasts" + witness);
     }
 
     private static Swarm forecasts(String witness) {

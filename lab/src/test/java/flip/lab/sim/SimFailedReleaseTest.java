@@ -134,7 +134,11 @@ class SimFailedReleaseTest {
         /** Returns what c predicts for the worker if these servers crash. */
         Forecast.Service forecast(String down) {
             NodeStatus seen = sim.host("c").status().orElseThrow();
-            Forecast forecast = new Forecaster(status.document(), seen.view(), Observations.of(seen, List.of()))
+            Forecast forecast = new Forecaster(
+                            status.document(),
+                            seen.view(),
+                            Observations.of(
+                                    seen, status.document().configuration().timing(), List.of()))
                     .ifFailed(Set.copyOf(SimFixture.ids(down)));
             return Objects.requireNonNull(forecast.data().get(BILLING)).service();
         }

@@ -3,7 +3,9 @@ package flip.lab.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableList;
+import flip.lab.check.KnownMisforecast;
 import flip.lab.check.Violation;
+import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
 import flip.membership.protocol.Witness;
@@ -38,7 +40,10 @@ class SimForecastTest {
         final SystemSpec spec;
 
         Stage(int voters, Witness witness) {
-            SimConfig plain = SimFixture.simConfig(voters, 2, TIMING, "x", "y").witnessedBy(witness);
+            this(SimFixture.simConfig(voters, 2, TIMING, "x", "y").witnessedBy(witness));
+        }
+
+        Stage(SimConfig plain) {
             spec = plain.systems().get(0).with(SimConfigs.health(false, FailbackPolicy.IMMEDIATE));
             sim = SimFixture.with(plain.with(ImmutableList.of(spec)));
             checker = new ForecastChecker(sim.cluster());
@@ -157,6 +162,87 @@ class SimForecastTest {
                 .isEmpty();
     }
 
+    /** Makes a stage on which a and b have no vote, and keep their addresses without a quorum. */
+    private static Stage withNonVoters(int pingPerInterval) {
+        SimConfig plain = SimFixture.simConfig(5, 2, Swarm.timing(250, 1000, 250, 0, pingPerInterval), "x", "y");
+        SystemSpec spec = plain.systems().getFirst();
+        ImmutableList<Server> servers = plain.servers().stream()
+                .map(it -> new Server(
+                        it.id(),
+                        it.hosts(),
+                        it.port(),
+                        it.priority(),
+                        !spec.servers().contains(it.id())))
+                .collect(ImmutableList.toImmutableList());
+        return new Stage(SimConfig.of(
+                1,
+                plain.timing(),
+                servers,
+                ImmutableList.of(SimFixture.system(
+                        spec.name(), SystemSpec.NoQuorumPolicy.FREEZE, spec.servers(), spec.groups()))));
+    }
+
+    /** Servers without a vote ping each other only in turns, and leave the suspecting to the voters. */
+    @Test
+    void aNonVoterWithoutAQuorumNoticesThatAnotherOneHasDied() {
+        Stage stage = withNonVoters(2);
+        stage.crash("acd");
+
+        stage.crash("");
+
+        assertThat(stage.checker.excused()).isEmpty();
+    }
+
+    @Test
+    void aNonVoterKnowsInAPauseThatAnotherOneHasDied() {
+        Stage stage = withNonVoters(2);
+        stage.pause();
+        stage.crash("a");
+
+        stage.crash("");
+
+        assertThat(stage.checker.excused()).isEmpty();
+    }
+
+    @Test
+    void nonVotersThatNeverPingEachOtherAreAKnownMistake() {
+        Stage stage = withNonVoters(0);
+        stage.crash("cd");
+
+        stage.crash("");
+
+        assertThat(stage.checker.excused()).containsExactly(KnownMisforecast.NON_VOTERS_NEVER_TALK);
+    }
+
+    /** Makes a pair in which b cannot finish its test of the witness, because a has never reached that. */
+    private static Stage withUnfinishedTest() {
+        Stage stage = new Stage(2, SimWitness.STORE);
+        stage.sim.cluster().witness().cut(stage.sim.host("a").id(), true);
+        stage.crash("ab");
+        stage.checker.excuses().agentStarts();
+        SimFixture.ids("ab").forEach(stage.sim.cluster()::turnOn);
+        stage.checker.awaitCalm();
+        return stage;
+    }
+
+    @Test
+    void aServerCountsOnAWitnessThatOnlyItsPeerCannotReach() {
+        Stage stage = withUnfinishedTest();
+
+        stage.crash("a");
+
+        assertThat(stage.checker.excused()).isEmpty();
+    }
+
+    @Test
+    void theServerThatCannotReachTheWitnessMakesAKnownMistake() {
+        Stage stage = withUnfinishedTest();
+
+        stage.checker.crash(stage.sim.host("a"), Set.of(stage.sim.host("a").id()));
+
+        assertThat(stage.checker.excused()).containsExactly(KnownMisforecast.WITNESS_TEST_UNFINISHED);
+    }
+
     /** The simulator sends no pings to addresses, so the silence is made up. */
     @Test
     void anAddressThatDoesNotAnswerIsNotServedUntilItMoves() {
@@ -168,7 +254,9 @@ class SimForecastTest {
                 sim.cluster().proposer().inForce(sim.host("c")).orElseThrow(),
                 status.view(),
                 Observations.of(
-                        status, List.of(new AddressPings.Silence(address, owner, ImmutableList.of(status.self())))));
+                        status,
+                        TIMING,
+                        List.of(new AddressPings.Silence(address, owner, ImmutableList.of(status.self())))));
 
         assertThat(forecaster.ifFailed(Set.of(status.self())).unserved())
                 .containsOnlyKeys(address)

@@ -271,8 +271,11 @@ class SimStatusTest {
             stage.sim.run(500);
             for (SimHost host : stage.cluster.hosts()) {
                 NodeStatus status = host.status().orElseThrow();
-                Forecaster forecaster =
-                        new Forecaster(stage.monitor.document(), status.view(), Observations.of(status, List.of()));
+                Forecaster forecaster = new Forecaster(
+                        stage.monitor.document(),
+                        status.view(),
+                        Observations.of(
+                                status, stage.monitor.document().configuration().timing(), List.of()));
                 assertThat(forecaster.ifFailed(Set.of()).unserved())
                         .as("%s at %s", host.id(), stage.cluster.elapsed())
                         .containsOnlyKeys(broken);

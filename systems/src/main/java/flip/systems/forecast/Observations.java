@@ -6,8 +6,10 @@ import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSetMultimap;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.Timing;
 import flip.membership.protocol.View;
 import flip.membership.witness.WitnessStatus;
 import flip.systems.catalog.ClusterSpec;
@@ -15,7 +17,10 @@ import flip.systems.catalog.DatumName;
 import flip.systems.placement.Move;
 import flip.systems.status.AddressPings;
 import flip.systems.status.NodeStatus;
+import flip.systems.status.TakeoverWait;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -30,6 +35,7 @@ import java.util.Optional;
  * @param missing data that their owners should have acquired by now, or that have failed and found no new holder
  * @param unreleased data whose takeover is blocked, each with the servers on which its {@code down} fails
  * @param unanswered addresses that no longer answer the pings of the other servers, each with its holder
+ * @param waits data that an owner lacks because it may not take them over yet
  */
 public record Observations(
         ServerId self,
@@ -40,16 +46,25 @@ public record Observations(
         ImmutableMap<DatumName, ImmutableList<ServerId>> holders,
         ImmutableSet<DatumName> missing,
         ImmutableSetMultimap<DatumName, ServerId> unreleased,
-        ImmutableSetMultimap<DatumName, ServerId> unanswered) {
+        ImmutableSetMultimap<DatumName, ServerId> unanswered,
+        ImmutableMap<DatumName, TakeoverWait> waits) {
 
-    public static Observations of(NodeStatus status, List<AddressPings.Silence> silences) {
+    public static Observations of(NodeStatus status, Timing timing, List<AddressPings.Silence> silences) {
+        ImmutableSet<ServerId> unheard = unheardNonVoters(status, timing);
         ImmutableMap.Builder<DatumName, ImmutableList<ServerId>> holders = ImmutableMap.builder();
         ImmutableSet.Builder<DatumName> missing = ImmutableSet.builder();
+        ImmutableMap.Builder<DatumName, TakeoverWait> waits = ImmutableMap.builder();
         status.systems().forEach((name, system) -> {
             system.groups().forEach((groupName, group) -> {
                 boolean isMissing = isMissing(status.view(), name, groupName, group);
+                Optional<TakeoverWait> wait =
+                        group.holders().containsAll(group.owners()) ? Optional.empty() : TakeoverWait.of(system, group);
+                ImmutableList<ServerId> living = group.holders().stream()
+                        .filter(it -> !unheard.contains(it))
+                        .collect(ImmutableList.toImmutableList());
                 for (String id : group.data().keySet()) {
-                    holders.put(new DatumName(name, id), group.holders());
+                    wait.ifPresent(it -> waits.put(new DatumName(name, id), it));
+                    holders.put(new DatumName(name, id), living);
                     if (isMissing) {
                         missing.add(new DatumName(name, id));
                     }
@@ -60,8 +75,10 @@ public record Observations(
         status.servers().forEach((id, server) -> server.unagreed().ifPresent(it -> unagreed.put(id, it)));
         return new Observations(
                 status.self(),
-                ImmutableSortedSet.copyOf(Maps.filterValues(status.servers(), NodeStatus.ServerStatus::suspected)
-                        .keySet()),
+                ImmutableSortedSet.copyOf(Sets.union(
+                        unheard,
+                        Maps.filterValues(status.servers(), NodeStatus.ServerStatus::suspected)
+                                .keySet())),
                 ImmutableSortedSet.copyOf(
                         Maps.filterValues(status.servers(), it -> !it.canVote()).keySet()),
                 unagreed.buildOrThrow(),
@@ -71,7 +88,30 @@ public record Observations(
                 unreleased(status),
                 silences.stream()
                         .collect(ImmutableSetMultimap.toImmutableSetMultimap(
-                                AddressPings.Silence::datum, AddressPings.Silence::owner)));
+                                AddressPings.Silence::datum, AddressPings.Silence::owner)),
+                waits.buildKeepingLast());
+    }
+
+    /**
+     * Returns the other servers without a vote that must be taken for dead. A server without a vote never suspects
+     * them, because it leaves that to the voters, and so would go on believing their last header. Without a quorum it
+     * cannot ask the view either, and only notices that they have missed their turn to answer.
+     */
+    private static ImmutableSet<ServerId> unheardNonVoters(NodeStatus status, Timing timing) {
+        if (status.view().voters().contains(status.self())) {
+            return ImmutableSet.of();
+        }
+        Map<ServerId, NodeStatus.ServerStatus> others = Maps.filterEntries(
+                status.servers(), it -> !it.getValue().voter() && !it.getKey().equals(status.self()));
+        if (status.reachedVoters() >= status.quorum() || timing.pingPerInterval() == 0) {
+            return ImmutableSet.copyOf(
+                    Maps.filterValues(others, it -> !it.isUp()).keySet());
+        }
+        Duration limit = timing.gossipInterval()
+                .multipliedBy(Math.ceilDiv(others.size(), timing.pingPerInterval()))
+                .plus(timing.pingTimeout());
+        return ImmutableSet.copyOf(Maps.filterValues(others, it -> it.silent().compareTo(limit) > 0)
+                .keySet());
     }
 
     private static ImmutableSetMultimap<DatumName, ServerId> unreleased(NodeStatus status) {
@@ -101,10 +141,11 @@ public record Observations(
                 Move.ofAll(document, view).stream().collect(ImmutableMap.toImmutableMap(Move::datum, Move::to)),
                 ImmutableSet.of(),
                 ImmutableSetMultimap.of(),
-                ImmutableSetMultimap.of());
+                ImmutableSetMultimap.of(),
+                ImmutableMap.of());
     }
 
-    ImmutableList<ServerId> holders(DatumName datum) {
+    public ImmutableList<ServerId> holders(DatumName datum) {
         return holders.getOrDefault(datum, ImmutableList.of());
     }
 }

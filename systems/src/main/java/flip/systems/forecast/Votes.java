@@ -40,10 +40,12 @@ public record Votes(int have, int need, int forLease, boolean lacksWitness) {
         // A gateway remembers nothing, so it also lets a voter win after the other one has won and failed.
         boolean isOpen = witness.witness() instanceof Witness.Gateway
                 || (witness.winner().isEmpty() && !witness.yielded().contains(voter));
+        // A test stays unfinished while the peer cannot reach the store, but that does not keep this server from
+        // winning.
         return isOpen
                 && witness.state() != WitnessStatus.State.SPLIT
                 && (isSelf
-                        ? witness.state() == WitnessStatus.State.READY
+                        ? witness.state() != WitnessStatus.State.UNREACHED
                         : !witness.notReadyOn().contains(voter));
     }
 

@@ -13,12 +13,14 @@ import flip.systems.catalog.Order;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.forecast.Forecast;
 import flip.systems.forecast.Forecaster;
+import flip.systems.forecast.Observations;
 import flip.systems.placement.Candidates;
 import flip.systems.placement.LastOwners;
 import flip.systems.placement.Leadership;
 import flip.systems.placement.Obstacles;
 import flip.systems.placement.Placement;
 import flip.systems.placement.Primaries;
+import flip.systems.status.TakeoverWait;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -180,7 +182,23 @@ public record Explanation(
                                     health.isWaiting() ? "waiting for the failback" : "possibly becoming unhealthy")
                             .filter(it -> !detail.isEmpty()))
                     .map(it -> it + detail + staleNote(server, health))
+                    .or(() -> takeoverWait(server))
                     .orElse("");
+        }
+
+        /** Says what keeps an owner from acquiring the datum. */
+        private Optional<String> takeoverWait(ServerId server) {
+            DatumName name = new DatumName(spec.name(), group.data().get(0).id());
+            Observations observed = forecaster.observed();
+            return Optional.ofNullable(observed.waits().get(name))
+                    .filter(_ ->
+                            owners.contains(server) && !observed.holders(name).contains(server))
+                    .map(wait -> switch (wait) {
+                        case TakeoverWait.Release(ServerId former) -> "waiting for " + former + " to release it";
+                        case TakeoverWait.Fence() -> "waiting for the fencing of a lost server";
+                        case TakeoverWait.Guard(ServerId lost) ->
+                            "waiting for the guard time, in case " + lost + " is still releasing it";
+                    });
         }
 
         /** A former primary whose log has diverged shows only as a replica that fails a check. */
@@ -313,6 +331,11 @@ public record Explanation(
         }
 
         private String condition(ServerId server) {
+            // A failback would end the move.
+            String order = group.movedTo().filter(server::equals).isPresent()
+                    ? "`" + ShellQuoting.flip("move", spec.name(), spec.displayName(group.name()), server.value()) + "`"
+                    : "`" + ShellQuoting.flip("failback", spec.name()) + "`";
+            boolean isManual = spec.supervision().ownership().failback().isManual();
             Optional<Order> bar = group.blockingOrder(server);
             if (bar.isPresent()) {
                 String id = server.value();
@@ -323,13 +346,12 @@ public record Explanation(
                                 id,
                                 spec.name(),
                                 spec.displayName(bar.get().group()));
-                return "after `" + undo + "`";
+                // Without an owner, or with one in worse health, the datum does not wait for a failback.
+                boolean stays = isManual
+                        && !isReplicated()
+                        && owners.stream().anyMatch(it -> !Candidates.isSurelyBetter(spec, view, server, it));
+                return "after `" + undo + "`" + (stays ? " and then " + order : "");
             }
-            // A failback would end the move.
-            String order = group.movedTo().filter(server::equals).isPresent()
-                    ? "`" + ShellQuoting.flip("move", spec.name(), spec.displayName(group.name()), server.value()) + "`"
-                    : "`" + ShellQuoting.flip("failback", spec.name()) + "`";
-            boolean isManual = spec.supervision().ownership().failback().isManual();
             String delay = spec.supervision().ownership().failback().equals(FailbackPolicy.IMMEDIATE)
                     ? ""
                     : ", and the `failback` delay is over";

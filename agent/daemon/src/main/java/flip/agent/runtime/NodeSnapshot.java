@@ -59,7 +59,7 @@ public record NodeSnapshot(
 
     /** Returns what a forecast needs to know beyond the view. */
     public Observations observations() {
-        return Observations.of(status.get(), probes.silences());
+        return Observations.of(status.get(), clusterSpec.configuration().timing(), probes.silences());
     }
 
     public Duration age() {

@@ -15,9 +15,11 @@ import flip.membership.protocol.ServerStates;
 import flip.membership.protocol.ServiceRole;
 import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.Order;
 import flip.systems.forecast.AssumedViews;
 import flip.systems.forecast.Forecaster;
 import flip.systems.forecast.Observations;
+import flip.systems.placement.DocumentDraft;
 import flip.systems.placement.PlacementRules;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,6 +27,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What {@code flip why} says about a database on the servers a and b after a has failed. */
 class ExplanationTest {
@@ -79,14 +83,35 @@ class ExplanationTest {
                 .satisfies(it -> assertThat(it.obstacle()).contains("not in sync", "stale", "rebuilt"));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "manual, FIT, after `flip undrain a` and then `flip failback db`",
+        "manual, UNFIT, after `flip undrain a`",
+        "immediate, FIT, after `flip undrain a`"
+    })
+    void anUndrainIsEnoughOnlyIfNoManualFailbackHoldsTheAddressBack(String failback, Fitness ofB, String condition) {
+        ClusterSpec plain = document("", failback.equals("manual") ? "\"failback\": \"manual\"," : "");
+        DocumentDraft draft = new DocumentDraft(plain, AssumedViews.allUp(plain))
+                .add(Order.drain("a", new Order.Metadata("ann", 0, 0, "")));
+        ClusterSpec drained = draft.build("a", "");
+
+        View view = next(drained, draft.viewUnder(drained), HealthCondition.FIT, HealthCondition.of(ofB, ""));
+
+        assertThat(explain(drained, view).wouldMove()).contains("to a " + condition);
+    }
+
     private static ClusterSpec document(String roleCheck) {
+        return document(roleCheck, "");
+    }
+
+    private static ClusterSpec document(String roleCheck, String settings) {
         return new AgreedSpecReader(A).read("""
                 {"servers": {"a": {"ip": "127.0.0.1", "port": 1, "systems": ["db"]},
                              "b": {"ip": "127.0.0.1", "port": 2, "systems": ["db"]},
                              "c": {"ip": "127.0.0.1", "port": 3}},
                  "cluster": {"system": {"db": {"alive": "up", "down": "down", "data": [{"id": "x", "prefer": "a"}],
-                   "health": [%s {"command": "/bin/ready -q"}]}}}}
-                """.formatted(roleCheck));
+                   %s "health": [%s {"command": "/bin/ready -q"}]}}}}
+                """.formatted(settings, roleCheck));
     }
 
     private static View next(ClusterSpec document, View before, HealthCondition ofA, HealthCondition ofB) {
