@@ -189,6 +189,24 @@ public record Finding(
                         && ordered.order().note().expires());
     }
 
+    /**
+     * Returns what this finding has in common with those of other addresses or jobs that have the same cause. It is
+     * empty if each of them has a cause or a remedy of its own, as a failing script has.
+     */
+    public Optional<Finding> sharedCause() {
+        if (datum.isEmpty()) {
+            return Optional.empty();
+        }
+        return switch (code) {
+            // The data of a lost server wait for that server, whichever new owner each of them has.
+            case OUTAGE, NOT_HELD ->
+                Optional.of(new Finding(code, cause, server.filter(_ -> cause != Cause.GUARD), "", "", detail));
+            case NO_ELIGIBLE_SERVER, OWNER_UNFIT, NO_ANSWER, EXCLUDED ->
+                Optional.of(new Finding(code, cause, server, system, "", detail));
+            default -> Optional.empty();
+        };
+    }
+
     public ProblemId id() {
         return new ProblemId(code, server.map(ServerId::value).orElse(""), system);
     }

@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Streams;
 import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Header;
@@ -29,6 +30,7 @@ import flip.systems.status.NodeStatus.AgreedState;
 import flip.systems.status.NodeStatus.GroupStatus;
 import flip.systems.status.NodeStatus.Outage;
 import flip.systems.status.NodeStatus.ServerStatus;
+import flip.systems.status.TakeoverWait;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -258,7 +260,8 @@ final class ProblemFinder {
         }
         for (ServerId owner : group.owners()) {
             if (isOutage || (!group.holders().contains(owner) && isLacking(owner))) {
-                List<ServerId> former = Stream.concat(group.releasing().stream(), group.blockedBy().stream())
+                List<ServerId> former = Streams.concat(
+                                group.releasing().stream(), group.blockedBy().stream(), group.guardedFor().stream())
                         .toList();
                 findings.add(Finding.of(isOutage ? ProblemCode.OUTAGE : ProblemCode.NOT_HELD, owner)
                         .about(name)
@@ -299,16 +302,13 @@ final class ProblemFinder {
                 && withSteps(system).filter(it -> it.has(Step.SCRIPTS)).isPresent()) {
             return Cause.PARTIAL_RELEASE;
         }
-        if (!group.releasing().isEmpty() || !group.blockedBy().isEmpty()) {
-            return Cause.RELEASE;
-        }
-        if (Objects.requireNonNull(status.systems().get(system)).awaitsFence()) {
-            return Cause.FENCE;
-        }
-        if (group.guardedFor().isPresent()) {
-            return Cause.GUARD;
-        }
-        return withSteps(system).isPresent() ? Cause.PARTIAL_ACQUIRE : Cause.ACQUIRE;
+        return TakeoverWait.of(Objects.requireNonNull(status.systems().get(system)), group)
+                .map(wait -> switch (wait) {
+                    case TakeoverWait.Release _ -> Cause.RELEASE;
+                    case TakeoverWait.Fence _ -> Cause.FENCE;
+                    case TakeoverWait.Guard _ -> Cause.GUARD;
+                })
+                .orElse(withSteps(system).isPresent() ? Cause.PARTIAL_ACQUIRE : Cause.ACQUIRE);
     }
 
     private void addBlockingRelease(BlockingRelease failed) {

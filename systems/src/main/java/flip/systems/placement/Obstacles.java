@@ -29,9 +29,36 @@ public final class Obstacles {
      * ready if no further group would return to it.
      */
     public static ImmutableMap<ServerId, HealthCondition> conditions(SystemSpec spec, View view) {
+        Waits waits = waits(spec, view);
+        return Maps.toMap(
+                spec.servers(),
+                it -> shown(
+                        spec,
+                        Candidates.health(spec, view, it),
+                        waits.holders().contains(it),
+                        Optional.ofNullable(waits.passedOver().get(it))
+                                .map(group -> isMovedTo(it, group) ? "run `flip move` again" : "run `flip failback`")));
+    }
+
+    /**
+     * Returns a group that an operator has moved to this server, and that has not returned to it. Only another
+     * {@code flip move} ends that wait, because {@code flip failback} would undo the move.
+     */
+    public static Optional<DataGroup> awaitedMove(SystemSpec spec, View view, ServerId server) {
+        return Optional.ofNullable(waits(spec, view).passedOver().get(server)).filter(it -> isMovedTo(server, it));
+    }
+
+    /**
+     * The servers of a system that have groups, and those that wait for one.
+     *
+     * @param passedOver for each server, a group for which it comes before the owner. One that was moved there is named
+     *     first
+     */
+    private record Waits(Set<ServerId> holders, Map<ServerId, DataGroup> passedOver) {}
+
+    private static Waits waits(SystemSpec spec, View view) {
         Set<ServerId> holders = new TreeSet<>();
-        // The command that would bring a group back to each server that is passed over.
-        Map<ServerId, String> passedOver = new TreeMap<>();
+        Map<ServerId, DataGroup> passedOver = new TreeMap<>();
         boolean mayWait = view.owners().systems().containsKey(spec.name())
                 || spec.servers().stream()
                         .anyMatch(it -> !view.health(it, spec.name()).ready());
@@ -47,21 +74,17 @@ public final class Obstacles {
                             group,
                             it -> owners.contains(it)
                                     || (view.isAvailable(it) && Candidates.isEligible(spec, view, it, group)));
-                    // If an operator has moved the group to that server, `flip failback` would undo the move.
-                    boolean isMoved = group.movedTo().filter(first::equals).isPresent();
-                    if (!owners.contains(first) && (isMoved || !isAtHomeAnywhere(spec))) {
-                        passedOver.putIfAbsent(first, isMoved ? "run `flip move` again" : "run `flip failback`");
+                    if (!owners.contains(first) && (isMovedTo(first, group) || !isAtHomeAnywhere(spec))) {
+                        passedOver.merge(first, group, (earlier, later) -> isMovedTo(first, earlier) ? earlier : later);
                     }
                 }
             }
         }
-        return Maps.toMap(
-                spec.servers(),
-                it -> shown(
-                        spec,
-                        Candidates.health(spec, view, it),
-                        holders.contains(it),
-                        Optional.ofNullable(passedOver.get(it))));
+        return new Waits(holders, passedOver);
+    }
+
+    private static boolean isMovedTo(ServerId server, DataGroup group) {
+        return group.movedTo().filter(server::equals).isPresent();
     }
 
     /**

@@ -20,6 +20,12 @@ public record Problem(ProblemCode code, Severity severity, String message, Strin
     /** Field with the code of the cause, in a problem that follows from another one. */
     public static final String EFFECT_OF = "effect_of";
 
+    /** Field that names, for people, the other addresses or jobs that have this problem for the same cause. */
+    public static final String SAME_FOR = "same_for";
+
+    /** Field of a problem that the {@link #SAME_FOR} of another one covers, so that people need not read it. */
+    public static final String REPEATED = "repeated";
+
     public Problem {
         fields = Collections.unmodifiableMap(new TreeMap<>(fields));
     }
@@ -39,6 +45,11 @@ public record Problem(ProblemCode code, Severity severity, String message, Strin
     /** Returns a copy with the fields {@code system} and {@code datum}. */
     public Problem withDatum(DatumName name) {
         return with("system", name.system()).with("datum", name.datum());
+    }
+
+    /** Returns a copy with another message. */
+    public Problem withMessage(String other) {
+        return new Problem(code, severity, other, remedy, fields);
     }
 
     /** Returns a copy with a more exact remedy. */

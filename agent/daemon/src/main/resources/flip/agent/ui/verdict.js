@@ -10,7 +10,7 @@ const PAGE_SIZE = 5;
 const MAX_EFFECTS = 5;
 const TONES = { healthy: "good", degraded: "warn", critical: "bad" };
 const SEVERE = ["emergency", "alert", "critical"];
-/** The problems whose remedy is `flip failback`. */
+/** The problems whose remedy is `flip failback`, unless that would end the move of what they call `moved`. */
 const ENDED_BY_FAILBACK = ["failback_waiting", "excluded", "outdated_settings"];
 
 export function Verdict() {
@@ -105,11 +105,12 @@ function Problem({ tone, severity, code, message, remedy, fields, effects = [] }
       <${Icon} tone=${tone} />
       <div>
         <p><span class="unseen">${severity}: </span><b><${Prose} text=${message} /></b></p>
+        ${fields.same_for && html`<p>The same applies to ${fields.same_for}</p>`}
         ${effects.slice(0, MAX_EFFECTS).map((it) => html`<p>So <${Prose} text=${it.message} /></p>`)}
         ${effects.length > MAX_EFFECTS && html`<p>And ${count(effects.length - MAX_EFFECTS, "more consequence")}</p>`}
         <p class="muted"><${Prose} text=${remedy} /></p>
       </div>
-      ${ENDED_BY_FAILBACK.includes(code) && html`<${OrderButton} command=${failback} />`}
+      ${ENDED_BY_FAILBACK.includes(code) && !fields.moved && html`<${OrderButton} command=${failback} />`}
       <span class="problem-code">${code}</span>
     </li>
   `;

@@ -133,7 +133,10 @@ public final class StatusTable {
      * Effects stand below their cause, and have no remedy of their own. Problems in a row that have the same remedy
      * share it.
      */
-    private void addProblems(List<String> lines, List<Problem> problems, UnaryOperator<String> color) {
+    private void addProblems(List<String> lines, List<Problem> all, UnaryOperator<String> color) {
+        List<Problem> problems = all.stream()
+                .filter(it -> !it.fields().containsKey(Problem.REPEATED))
+                .toList();
         List<Problem> causes = problems.stream().filter(it -> !it.isEffect()).toList();
         int shown = 0;
         for (int at = 0; at < problems.size(); at++) {
@@ -142,6 +145,8 @@ public final class StatusTable {
                 lines.add(Terminal.labeled("    so ", problem.message(), columns));
             } else {
                 lines.add(color.apply(Terminal.wrapped("  " + problem.message(), columns)));
+                Optional.ofNullable(problem.fields().get(Problem.SAME_FOR))
+                        .ifPresent(it -> lines.add(Terminal.labeled("    ", "the same applies to " + it, columns)));
                 shown++;
             }
             Problem cause = causes.get(shown - 1);

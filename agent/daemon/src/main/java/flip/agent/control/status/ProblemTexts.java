@@ -32,6 +32,7 @@ import flip.systems.diagnosis.ProblemCode;
 import flip.systems.health.HoldDown;
 import flip.systems.placement.LastOwners;
 import flip.systems.placement.Leadership;
+import flip.systems.placement.Obstacles;
 import flip.systems.placement.Primaries;
 import flip.systems.reconciler.FailedRelease;
 import flip.systems.reconciler.HoldingState;
@@ -91,7 +92,7 @@ final class ProblemTexts {
             return host.problem(found);
         }
         if (finding.detail() instanceof Detail.Omitted omitted) {
-            return Problem.of(finding.code(), "and " + omitted.count() + " more of this kind")
+            return Problem.of(finding.code(), RepeatedProblems.omitted(omitted.count()))
                     .with("omitted", omitted.count());
         }
         Problem problem = finding.detail() instanceof Detail.Ordered ordered
@@ -288,6 +289,11 @@ final class ProblemTexts {
         Problem problem = Problem.of(finding.code(), health.sentence(server(finding), finding.system()))
                 .with("fitness", health.word())
                 .with("reason", health.fullReason());
+        if (finding.code() == ProblemCode.FAILBACK_WAITING) {
+            return systemOf(finding)
+                    .flatMap(it -> withAwaitedMove(problem, it, server(finding)))
+                    .orElse(problem);
+        }
         if (health.has(HealthCondition.Flag.CHECK_FAILS)) {
             if (finding.code() == ProblemCode.UNFIT && isStale(finding)) {
                 return problem.withRemedy(Remedies.STALE_AND_UNHEALTHY + " " + problem.remedy());
@@ -302,6 +308,16 @@ final class ProblemTexts {
             return problem.withRemedy(UNSET_ROUTE_REMEDY);
         }
         return health.has(HealthCondition.Flag.NO_ROUTE) ? problem.withRemedy(NO_ROUTE_REMEDY) : problem;
+    }
+
+    /** The usual remedy would end the operator's move, and so take the address further away. */
+    private Optional<Problem> withAwaitedMove(Problem problem, SystemSpec spec, ServerId server) {
+        return Obstacles.awaitedMove(spec, status.view(), server)
+                .map(it -> spec.displayName(it.name()))
+                .map(datum -> problem.with("moved", datum)
+                        .withRemedy("An operator has moved %s to %s. To bring it there now, run `%s`."
+                                .formatted(
+                                        datum, server, ShellQuoting.flip("move", spec.name(), datum, server.value()))));
     }
 
     private boolean isStale(Finding finding) {

@@ -157,7 +157,7 @@ public final class StatusReportBuilder {
                 agentPart.agent(),
                 health(diagnosis.verdict()),
                 outages(status),
-                diagnosis.listErrors().stream().map(texts::describe).toList(),
+                RepeatedProblems.list(diagnosis, texts),
                 diagnosis.listWarnings().stream().map(texts::describe).toList(),
                 agentPart.orders().stream()
                         .filter(it -> it.kind() != Order.Kind.FAILBACK)

@@ -39,6 +39,7 @@ import flip.membership.protocol.ServiceRole;
 import flip.membership.protocol.View;
 import flip.membership.protocol.Witness;
 import flip.membership.witness.WitnessStatus;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Guard;
@@ -46,7 +47,10 @@ import flip.systems.catalog.Order;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.diagnosis.ProblemCode;
+import flip.systems.forecast.AssumedViews;
 import flip.systems.health.HostFacts;
+import flip.systems.placement.DocumentDraft;
+import flip.systems.placement.PlacementRules;
 import flip.systems.reconciler.HoldingState;
 import flip.systems.reconciler.OldConnections;
 import flip.systems.status.AddressPings;
@@ -113,13 +117,14 @@ class StatusReportBuilderTest {
     private DatumStatus here = new DatumStatus(HoldingState.ALIVE, 0, Optional.empty(), false, ImmutableSortedMap.of());
     private Optional<String> waitingFor = Optional.empty();
     private Optional<String> diskTrouble = Optional.empty();
+    private List<String> ids = List.of("10.0.0.1");
 
     private StatusReport report() {
         return assess().report();
     }
 
-    private Assessment assess() {
-        NodeStatus status = new NodeStatus(
+    private NodeStatus status() {
+        return new NodeStatus(
                 SELF,
                 new Incarnation(0x1234, 5),
                 NodeStatus.Phase.RUNNING,
@@ -151,7 +156,7 @@ class StatusReportBuilderTest {
                                                         ? ImmutableList.of(SELF)
                                                         : ImmutableList.of(),
                                                 releasing,
-                                                ImmutableSortedMap.of("10.0.0.1", here),
+                                                ImmutableSortedMap.copyOf(Maps.toMap(ids, _ -> here)),
                                                 ImmutableSortedSet.of(),
                                                 Optional.empty(),
                                                 outage)))),
@@ -163,6 +168,10 @@ class StatusReportBuilderTest {
                 ImmutableList.of(),
                 OldConnections.NONE,
                 ImmutableList.of());
+    }
+
+    private Assessment assess() {
+        NodeStatus status = status();
         return StatusReportBuilder.assess(
                 status,
                 new StatusReportBuilder.AgentPart(
@@ -421,6 +430,49 @@ class StatusReportBuilderTest {
                         DatumName::compareTo, it -> new DatumName("ip", "d" + it), it -> "x"));
 
         assertThat(report().problems()).extracting(Problem::message).hasSize(11).endsWith("and 4990 more of this kind");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, ip/w01", "20, 'ip/w01, ip/w02, ip/w03 and 16 more'"})
+    void dataThatLackAnOwnerForOneReasonAreOneProblem(int count, String others) {
+        ids = IntStream.range(0, count).mapToObj("w%02d"::formatted).toList();
+        here = new DatumStatus(HoldingState.DOWN, 0, Optional.empty(), false, ImmutableSortedMap.of());
+        outage = NodeStatus.Outage.CERTAIN;
+
+        assertThat(report().problems())
+                .filteredOn(it -> !it.fields().containsKey(Problem.REPEATED))
+                .singleElement()
+                .satisfies(it ->
+                        assertThat(it.fields()).containsEntry("datum", "w00").containsEntry(Problem.SAME_FOR, others));
+        assertThat(report().problems())
+                .as("for programs")
+                .anyMatch(it -> "w01".equals(it.fields().get("datum")));
+    }
+
+    @Test
+    void aServerThatWaitsForAMoveIsNotToldToFailBack() {
+        ClusterSpec plain = new AgreedSpecReader(SELF).read("""
+                {"servers": {"flip": {"ip": "127.0.0.1", "port": 1, "systems": ["ip"]},
+                             "flip1": {"ip": "127.0.0.1", "port": 2, "systems": ["ip"]}},
+                 "quorum": 2,
+                 "cluster": {"system": {"ip": {"alive": "up", "down": "down", "failback": "manual",
+                   "data": [{"id": "x", "prefer": "flip"}]}}}}
+                """);
+        ClusterSpec moved = new DocumentDraft(plain, AssumedViews.allUp(plain))
+                .add(new Order(Order.Kind.MOVE, "flip1", "ip", "x", new Order.Metadata("ann", 0, 0, "")))
+                .build("flip", "");
+        SystemSpec spec = moved.systems().values().asList().getFirst();
+        systems = List.of(spec);
+        // The move was made while flip1 was unhealthy, and flip1 has recovered since.
+        View before = view();
+        becomes(OTHER, Fitness.UNFIT, "ip");
+        owners = PlacementRules.place(moved, before, moved, view());
+        conditions.clear();
+
+        assertThat(report().warnings()).singleElement().satisfies(it -> {
+            assertThat(it.line()).contains("`flip move ip x flip1`").doesNotContain("flip failback");
+            assertThat(it.fields()).containsKey("moved");
+        });
     }
 
     @Test
