@@ -17,6 +17,7 @@ import flip.agent.control.file.ConfigReloader;
 import flip.agent.control.file.LastValidFile;
 import flip.agent.control.file.StartSettings;
 import flip.agent.control.keys.ClusterKeys;
+import flip.agent.control.status.TimelineRecorder;
 import flip.agent.disk.AgentPaths;
 import flip.agent.disk.StateFile;
 import flip.agent.disk.StateFileContent;
@@ -63,6 +64,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -315,6 +317,7 @@ final class Agent {
                     elections.listen(settings.elections(), settings.dataDir());
                     admin = Optional.of(AdminServer.bind(adminSockets(), adminService, this::tokens));
                     http = settings.http().map(it -> HttpListener.start(it, settings.dataDir(), adminService));
+                    http.ifPresent(_ -> startSamplingTimelines());
                     systemd.linkSocket(admin.get().socket());
                     systemd.ready(group, adminService::status, agentShutdown::extension);
                     alertHook.start();
@@ -351,6 +354,13 @@ final class Agent {
             // The node has left its cluster, so its state is of no use in the next one.
             file.setAside(ANOTHER_CLUSTER, nextState.map(Wire::encodeState));
         }
+    }
+
+    /** Keeps the timelines up to date while no browser asks for them. Only an agent with a web UI needs that. */
+    private void startSamplingTimelines() {
+        long period = TimelineRecorder.SAMPLE_PERIOD.toMillis();
+        var _ = Threads.scheduler("flip-timeline")
+                .scheduleWithFixedDelay(adminService::sampleTimelines, period, period, TimeUnit.MILLISECONDS);
     }
 
     /**

@@ -7,6 +7,7 @@ import flip.systems.catalog.DatumName;
 import flip.systems.diagnosis.Finding.Cause;
 import flip.systems.status.AddressPings;
 import flip.systems.status.NodeStatus;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -17,9 +18,13 @@ public final class ServiceFaults {
     private final Map<DatumName, AddressPings.Silence> silences = new TreeMap<>();
 
     public ServiceFaults(NodeStatus status, LocalFacts facts) {
+        this(status, facts.isPaused(), facts.silences());
+    }
+
+    public ServiceFaults(NodeStatus status, boolean isPaused, Collection<AddressPings.Silence> silences) {
         this.status = status;
-        if (!facts.isPaused()) {
-            facts.silences().forEach(it -> silences.put(it.datum(), it));
+        if (!isPaused) {
+            silences.forEach(it -> this.silences.put(it.datum(), it));
         }
     }
 

@@ -53,6 +53,9 @@ public interface AdminService {
     /** Returns the latest failovers and planned moves, oldest first. */
     List<Failover> failovers();
 
+    /** Returns who has held each address and job since the agent started. */
+    List<Timeline> timelines();
+
     /** Reports the document in force. */
     ConfigReport config();
 

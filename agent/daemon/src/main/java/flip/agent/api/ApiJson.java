@@ -30,6 +30,7 @@ public final class ApiJson {
             .registerTypeAdapter(Severity.class, new LowerCaseEnums())
             .registerTypeAdapter(MoveCause.class, new LowerCaseEnums())
             .registerTypeAdapter(Stage.class, new LowerCaseEnums())
+            .registerTypeAdapter(Timeline.State.class, new LowerCaseEnums())
             .registerTypeAdapter(ProblemCode.class, new ProblemCodeAdapter().nullSafe())
             .disableHtmlEscaping()
             .serializeNulls()

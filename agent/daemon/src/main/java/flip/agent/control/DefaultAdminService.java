@@ -20,9 +20,11 @@ import flip.agent.api.Problem;
 import flip.agent.api.RecoveryReport;
 import flip.agent.api.StatusReport;
 import flip.agent.api.Subscription;
+import flip.agent.api.Timeline;
 import flip.agent.control.command.CommandExecutor;
 import flip.agent.control.status.FencingTokens;
 import flip.agent.control.status.StatusReader;
+import flip.agent.control.status.TimelineRecorder;
 import flip.agent.driver.DriverStatus;
 import flip.agent.dump.StepRecorder;
 import flip.agent.metrics.MetricsExporter;
@@ -59,6 +61,7 @@ public final class DefaultAdminService implements AdminService {
     private final Supplier<MetricsExporter> exporter = Suppliers.memoize(
             () -> new MetricsExporter(this::status, moves, this::wrongTokens, MetricsExporter.CACHE_TIME));
     private final StatusReader statusReader = new StatusReader();
+    private final TimelineRecorder timelines = new TimelineRecorder();
     private volatile LongSupplier wrongTokenSource = () -> 0;
     private volatile Optional<EventJournal> events = Optional.empty();
     private volatile Supplier<Map<String, DriverStatus>> drivers = Map::of;
@@ -132,6 +135,22 @@ public final class DefaultAdminService implements AdminService {
     @Override
     public List<Failover> failovers() {
         return events.orElseThrow().failovers();
+    }
+
+    @Override
+    public List<Timeline> timelines() {
+        sampleTimelines(); // Otherwise they would lag behind the status beside which they are shown.
+        return timelines.timelines();
+    }
+
+    /** Adds the latest snapshot to the timelines. The lock keeps an older snapshot from following a newer one. */
+    public synchronized void sampleTimelines() {
+        NodeSnapshot snapshot = gateway.running().snapshot();
+        timelines.record(
+                snapshot.time(),
+                snapshot.status().get(),
+                snapshot.clusterSpec(),
+                snapshot.probes().silences());
     }
 
     @Override

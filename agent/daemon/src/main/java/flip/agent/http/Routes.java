@@ -55,6 +55,7 @@ final class Routes {
                 get("/v1/events", READ, this::events, "after"),
                 get("/v1/elections", READ, this::elections, "after"),
                 get("/v1/failovers", READ, request -> Response.ok(service.failovers())),
+                get("/v1/timelines", READ, request -> Response.ok(service.timelines())),
                 get("/v1/plan", READ, this::plan, "down", "up"),
                 get("/v1/explain", READ, this::explain, "system", "datum"),
                 post("/v1/orders", WRITE, this::execute),

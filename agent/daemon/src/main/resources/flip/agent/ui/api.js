@@ -46,9 +46,9 @@ export class Api {
     return response.json();
   }
 
-  /** Calls the listener for each event after an id, until the stream ends. EventSource cannot send a token. */
-  async watchEvents(afterId, signal, listener) {
-    const headers = { Accept: "text/event-stream", "Last-Event-ID": afterId };
+  /** Calls the listener for each new event, until the stream ends. EventSource cannot send a token. */
+  async watchEvents(signal, listener) {
+    const headers = { Accept: "text/event-stream" };
     const response = await this.#send("v1/events", headers, { signal });
     const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
     let rest = "";

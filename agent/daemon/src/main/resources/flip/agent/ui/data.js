@@ -2,7 +2,7 @@
 
 import { html, useMemo, useState } from "./lib.js";
 import { capitalize, count, names, plural } from "./format.js";
-import { failoversByKey } from "./history.js";
+import { byDatum } from "./history.js";
 import { byResource, search } from "./model.js";
 import { OrderButton } from "./orders.js";
 import { Axis, Legend, RangeSelect, Timeline, defaultRange } from "./timeline.js";
@@ -13,10 +13,11 @@ const PAGE_SIZE = 12;
 const ROLES = { home: "preferred", "stand-in": "standby" };
 
 export function Data() {
-  const { status, cluster, failovers, query, setQuery } = usePage();
+  const { status, cluster, failovers, timelines, query, setQuery } = usePage();
   const [chosenRange, setRange] = useState();
   const range = chosenRange ?? defaultRange(status.agent.uptime_ms);
-  const history = useMemo(() => failoversByKey(failovers), [failovers]);
+  const history = useMemo(() => byDatum(failovers), [failovers]);
+  const recorded = useMemo(() => byDatum(timelines), [timelines]);
   const found = search(cluster, query).sort((a, b) => !(a.outage || a.fault) - !(b.outage || b.fault));
   const [shown, pager] = usePaging(found, PAGE_SIZE, query);
 
@@ -36,7 +37,13 @@ export function Data() {
     <${RangeSelect} range=${range} onChange=${setRange} />
   `;
   const row = (datum) => html`
-    <${Row} key=${datum.key} datum=${datum} failovers=${history.get(datum.key) ?? []} range=${range} />
+    <${Row}
+      key=${datum.key}
+      datum=${datum}
+      periods=${recorded.get(datum.key)?.[0].periods ?? []}
+      failovers=${history.get(datum.key) ?? []}
+      range=${range}
+    />
   `;
   return html`
     <${Section} title=${capitalize(title || "addresses")} tools=${tools}>
@@ -49,26 +56,27 @@ export function Data() {
   `;
 }
 
-function Row({ datum, failovers, range }) {
+function Row({ datum, periods, failovers, range }) {
   const move = { command: "move", system: datum.system, datum: datum.id };
   return html`
     <tr>
       <th scope="row"><span class="name">${datum.id}</span> <small>${datum.system}</small></th>
       <td><${Holder} datum=${datum} /><${Lingering} servers=${datum.lingering} /><${Steps} steps=${datum.steps} /></td>
-      <td><${Timeline} datum=${datum} failovers=${failovers} range=${range} /></td>
+      <td><${Timeline} datum=${datum} periods=${periods} failovers=${failovers} range=${range} /></td>
       <td>
         <div class="actions">
           <${Action} label="Why here? ${datum.id}" dialog=${html`<${Why} datum=${datum} />`}>Why here?<//>
-          ${datum.type !== "replicate" && html`<${OrderButton} command=${move} />`}
+          ${datum.type !== "replicate" && !datum.isDisabled && html`<${OrderButton} command=${move} />`}
         </div>
       </td>
     </tr>
   `;
 }
 
-function Holder({ datum: { held, intended, outage, fault } }) {
+function Holder({ datum: { held, intended, outage, fault, isDisabled } }) {
   if (fault) return html`<${State} tone="bad">${names(held, 2)}, <b>not served</b><//>`;
   if (held.length > 0) return html`<${State} tone="good">${names(held, 2)}<//>`;
+  if (isDisabled) return html`<${State} tone="idle">disabled<//>`;
   if (outage?.certain) return html`<${State} tone="bad"><b>no owner</b><//>`;
   if (outage) return html`<${State} tone="warn">unknown<//>`;
   return html`<${State} tone="idle">${intended.length > 0 ? `waiting for ${names(intended, 1)}` : "no owner"}<//>`;
@@ -92,7 +100,9 @@ function Steps({ steps }) {
 
 function Why({ datum: { system, id } }) {
   const { api, status } = usePage();
-  const facts = [id, status.epoch, status.quorum.have, status.witness?.state];
+  // A wait for a guard or a release ends without a new view.
+  const held = status.systems[system]?.data[id]?.held;
+  const facts = [id, held, status.epoch, status.quorum.have, status.witness?.state];
   const { answer, error } = useRequest(() => api.get("v1/explain", { system, datum: id }), facts);
   return html`
     <${Dialog} title="Why is ${id} here?">

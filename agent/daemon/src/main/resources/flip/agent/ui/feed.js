@@ -7,16 +7,12 @@ const FAST_POLL_PERIOD_MS = 200;
 const HISTORY_PERIOD_MS = 10_000;
 /** Older state is not shown as live. */
 const MAX_AGE_MS = 2500;
-/** Most events in one answer of the agent. */
-const MAX_PAGE_EVENTS = 1000;
-/** Most events that the page keeps. The time line does not know the time before them. */
-const MAX_EVENTS = 5000;
 
-/** Publishes `{status, caller, failovers, events, receivedAt, overdue, error}` upon each change. */
+/** Publishes `{status, caller, failovers, timelines, receivedAt, overdue, error}` upon each change. */
 export class Feed {
   #api;
   #listener;
-  #state = { failovers: [], events: [] };
+  #state = { failovers: [], timelines: [] };
   #timer;
   #stream;
   #polling = false;
@@ -61,15 +57,13 @@ export class Feed {
       const status = await this.#api.get("v1/status");
       const changes = { status, receivedAt: Date.now(), overdue: false, error: null };
       const former = this.#state.status;
-      let { events } = this.#state;
       if (this.#state.error || status.server !== former?.server || status.agent.pid !== former.agent.pid) {
         // Each agent has its own events and tokens.
         this.#stream?.abort();
         this.#historyAt = -Infinity;
-        events = [];
         changes.caller = await this.#api.get("v1/whoami");
       }
-      changes.events = await this.#withNewEvents(events);
+      changes.timelines = await this.#api.get("v1/timelines");
       if (this.#eventAt >= this.#historyAt || this.#polledAt - this.#historyAt > HISTORY_PERIOD_MS) {
         this.#historyAt = performance.now();
         changes.failovers = await this.#api.get("v1/failovers");
@@ -83,19 +77,13 @@ export class Feed {
     }
   }
 
-  /** Appends the events that followed the known ones. Each gets its time in milliseconds as `at`. */
-  async #withNewEvents(known) {
-    const page = await this.#api.get("v1/events", { after: known.at(-1)?.id ?? 0 });
-    const all = [...known, ...page.map((event) => ({ ...event, at: Date.parse(event.time) }))].slice(-MAX_EVENTS);
-    return page.length < MAX_PAGE_EVENTS ? all : this.#withNewEvents(all);
-  }
-
   async #follow() {
     const openedAt = performance.now();
     this.#stream = new AbortController();
+    // The stream begins with the next event, so a failover may have come since the last poll.
+    this.#historyAt = -Infinity;
     try {
-      const lastId = this.#state.events.at(-1)?.id ?? 0;
-      await this.#api.watchEvents(lastId, this.#stream.signal, () => (this.#eventAt = performance.now()));
+      await this.#api.watchEvents(this.#stream.signal, () => (this.#eventAt = performance.now()));
     } catch (error) {
       console.debug("The event stream ended. The next poll opens another.", error);
     } finally {

@@ -13,11 +13,13 @@ export const firstDrainStep = (orders, server) => orders.find((it) => it.kind ==
 /** Lists the servers and data of a status, sorted by name. */
 export function clusterOf(status) {
   const outages = new Map(status.outages.map((it) => [keyOf(it.system, it.datum), it]));
+  const disabled = new Set(status.orders.filter((it) => it.kind === "disable").map((it) => keyOf(it.system, it.group)));
   const data = Object.entries(status.systems)
     .flatMap(([system, { type, resource, data }]) =>
       Object.entries(data).map(([id, datum]) => {
         const key = keyOf(system, id);
-        return { ...datum, id, key, system, type, resource, outage: outages.get(key) };
+        const isDisabled = disabled.has(keyOf(system, datum.group));
+        return { ...datum, id, key, system, type, resource, isDisabled, outage: outages.get(key) };
       }),
     )
     .sort((a, b) => byName(a.key, b.key));
@@ -46,10 +48,10 @@ export function clusterOf(status) {
   };
 }
 
-/** Lists the problems that follow from no other, each with its `effects`. */
+/** Lists the problems that neither follow from another nor repeat one, each with its `effects`. */
 export function causesOf(problems) {
   const causes = [];
-  for (const problem of problems) {
+  for (const problem of problems.filter(({ fields }) => !fields.repeated)) {
     if (problem.fields.effect_of) causes.at(-1).effects.push(problem);
     else causes.push({ ...problem, effects: [] });
   }

@@ -45,13 +45,15 @@ export function Legend() {
       <li><span class="gap failure" />Downtime after a failure</li>
       <li><span class="gap" />Planned move</li>
       <li><span class="unserved" />Held, but not served</li>
+      <li><span class="no-owner" />No owner</li>
+      <li><span class="disabled" />Disabled</li>
       <li><span class="unknown" />Unknown to this server</li>
     </ul>
   `;
 }
 
-export function Timeline({ datum, failovers, range }) {
-  const { status, cluster, events, open } = usePage();
+export function Timeline({ datum, periods, failovers, range }) {
+  const { cluster, open } = usePage();
   if (datum.type === "replicate") return html`<small>Replicated, so it does not move.</small>`;
   const begin = cluster.now - range.ms;
   const percent = (time) => 100 * Math.max(0, Math.min(1, (time - begin) / range.ms));
@@ -73,10 +75,15 @@ export function Timeline({ datum, failovers, range }) {
       `;
     }
     if (kind === "unknown") return html`<span class="unknown" style=${style} title="Unknown to this server" />`;
-    const [look, label] = kind === "held" ? [cluster.tints.get(owner) ?? "", owner] : [kind, `${owner}, not served`];
+    const [look, label] = {
+      held: [cluster.tints.get(owner) ?? "", owner],
+      unserved: ["unserved", `${owner}, not served`],
+      no_owner: ["no-owner", "No owner"],
+      disabled: ["disabled", "Disabled"],
+    }[kind];
     return html`<span class="bar ${look}" style=${style} title=${label}><span>${label}</span></span>`;
   }
 
-  const spans = spansOf(datum, failovers, status, events);
+  const spans = spansOf(periods, failovers);
   return html`<div class="timeline">${spans.filter(isVisible).map(draw)}</div>`;
 }

@@ -87,4 +87,9 @@ public interface FakeAgent extends AdminService {
     default List<Failover> failovers() {
         return List.of();
     }
+
+    @Override
+    default List<Timeline> timelines() {
+        return List.of();
+    }
 }
