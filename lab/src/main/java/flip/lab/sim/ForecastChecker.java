@@ -79,6 +79,7 @@ final class ForecastChecker {
     boolean order(SimHost host, String words, UnaryOperator<DocumentDraft> change) {
         Optional<Forecast> forecast = dryRun(host, change);
         if (forecast.isPresent()) {
+            excuses.orderComes();
             judge(
                     host,
                     words,
@@ -97,6 +98,7 @@ final class ForecastChecker {
                 draft -> RollingDrain.withoutSteps(draft, servers).add(Order.drain(server.value(), note));
         Optional<Forecast> forecast = dryRun(host, drain);
         if (forecast.isPresent()) {
+            excuses.orderComes();
             judge(host, "the drain of " + server + " in steps", forecast, excuses.forAnyQuestion(host.id()), () -> {
                 for (int left = Order.MAX_ORDERS; left > 0; left--) {
                     List<DataGroupName> groups = RollingDrain.remaining(

@@ -18,8 +18,16 @@ final class MisforecastExcuses {
     /** The voters that have not reached the witness at any time since an agent last started. */
     private final Set<ServerId> cutSinceStart = new TreeSet<>();
 
+    /** Whether the last order was given during a pause, which leaves the data where the plan no longer has them. */
+    private boolean hasOrderInPause;
+
     MisforecastExcuses(Cluster cluster) {
         this.cluster = cluster;
+    }
+
+    /** Notes that an order is about to be given. */
+    void orderComes() {
+        hasOrderInPause = isPaused();
     }
 
     /** Notes that an agent starts. */
@@ -76,23 +84,24 @@ final class MisforecastExcuses {
         if (hasStore && !cutSinceStart.isEmpty() && !asked.equals(survivor.id())) {
             return Optional.of(KnownMisforecast.WITNESS_TEST_UNFINISHED);
         }
-        boolean needsFence = spec.policy() == SystemSpec.NoQuorumPolicy.STOP
-                && spec.supervision().fence().isPresent();
+        // The plan of a system that follows a role changes even during a pause.
+        boolean mayStayReleased = spec.policy() == SystemSpec.NoQuorumPolicy.STOP
+                && (spec.supervision().fence().isPresent() || hasOrderInPause || spec.followsRole());
         return Optional.of(KnownMisforecast.LATE_CLAIM_IN_PAUSE)
-                .filter(_ -> needsFence && isPaused() && mayClaimLate(survivor, hasStore));
+                .filter(_ -> mayStayReleased && isPaused() && mayClaimLate(survivor, hasStore));
     }
 
     private boolean isPaused() {
-        return cluster.checks()
-                .chosenViews()
-                .highest()
-                .filter(it -> cluster.document(it.configVersion()).revision().isPaused())
-                .isPresent();
+        return cluster.hosts().stream()
+                .filter(SimHost::isRunning)
+                .flatMap(it -> cluster.proposer().inForce(it).stream())
+                .anyMatch(it -> it.revision().isPaused());
     }
 
     /** A healthy owner asks a store in time. With a gateway, even a healthy owner may have to come second (W2). */
     private boolean mayClaimLate(SimHost survivor, boolean hasStore) {
         return !hasStore
+                || hasOrderInPause
                 || cluster.simConfig().systems().stream().anyMatch(survivor.health()::failsCheck)
                 || cluster.holds().all().stream().noneMatch(it -> it.server().equals(survivor.id()));
     }

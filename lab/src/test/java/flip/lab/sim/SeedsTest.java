@@ -168,12 +168,13 @@ class SeedsTest {
     }
 
     /** If this fails because the mistake is gone, delete its constant. SimForecastTest has the other known ones. */
-    @Test
+    @ParameterizedTest
+    @CsvSource({"108380003, store", "108190008, gateway"})
     @Tag("extras")
-    void aLateClaimInAPauseIsAKnownMisforecast() {
-        ForecastTrial trial = new ForecastTrial(108380003, forecasts("store"), new Trace());
+    void aLateClaimInAPauseIsAKnownMisforecast(long seed, String witness) {
+        ForecastTrial trial = new ForecastTrial(seed, forecasts(witness), new Trace());
 
-        assertNoViolation(List.of(trial.run()), " --forecasts --witness store");
+        assertNoViolation(List.of(trial.run()), " --forecasts --witness " + witness);
         assertThat(trial.excused()).contains(KnownMisforecast.LATE_CLAIM_IN_PAUSE);
     }
 
