@@ -81,7 +81,9 @@ final class FitComesFirst implements Invariant {
                         .flatMap(it -> Stream.ofNullable(previous.get(new DatumName(spec.name(), it.id()))))
                         .findFirst();
                 boolean isFailback = document.revision().hasFailbackSince(former.revision(), spec.name());
-                boolean isOrdered = isFailback
+                boolean isOrdered = document.revision()
+                                .failbacksSince(former.revision(), spec.name())
+                                .covers(group.name())
                         || was.flatMap(it -> Objects.requireNonNull(
                                                 former.systems().get(spec.name()))
                                         .groupOf(it.datum().datum()))

@@ -178,9 +178,9 @@ class SeedsTest {
         assertThat(trial.excused()).contains(KnownMisforecast.LATE_CLAIM_IN_PAUSE);
     }
 
-    /** Seeds with forecasts that once were wrong. */
+    /** Seeds with forecasts that once were wrong, and one with a failback of a single group, which I13 must allow. */
     @ParameterizedTest
-    @CsvSource({"500, ''", "108380000, ' --witness store'"})
+    @CsvSource({"500, ''", "108380000, ' --witness store'", "7004, ' --witness store'"})
     @Tag("extras")
     void theForecastsOfAStoredSeedComeTrue(long seed, String witness) {
         assertNoViolation(run(forecasts(witness), LongStream.of(seed)), " --forecasts" + witness);
