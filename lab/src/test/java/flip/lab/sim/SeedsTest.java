@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Stopwatch;
 import flip.lab.check.Availability;
+import flip.lab.check.KnownMisforecast;
 import flip.lab.check.KnownOutage;
 import flip.lab.run.Search;
 import flip.lab.run.Totals;
@@ -164,6 +165,25 @@ class SeedsTest {
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void theForecastsOfFreshSeedsComeTrue(String witness) {
         assertNoViolation(runFresh(forecasts(witness), FRESH_PAIRS / 5), " --forecasts" + witness);
+    }
+
+    /** If this fails because the mistake is gone, delete its constant. SimForecastTest has the other known ones. */
+    @ParameterizedTest
+    @CsvSource({"108380003, store", "108190008, gateway"})
+    @Tag("extras")
+    void aLateClaimInAPauseIsAKnownMisforecast(long seed, String witness) {
+        ForecastTrial trial = new ForecastTrial(seed, forecasts(witness), new Trace());
+
+        assertNoViolation(List.of(trial.run()), " --forecasts --witness " + witness);
+        assertThat(trial.excused()).contains(KnownMisforecast.LATE_CLAIM_IN_PAUSE);
+    }
+
+    /** Seeds with forecasts that once were wrong, and one with a failback of a single group, which I13 must allow. */
+    @ParameterizedTest
+    @CsvSource({"500, ''", "108380000, ' --witness store'", "7004, ' --witness store'"})
+    @Tag("extras")
+    void theForecastsOfAStoredSeedComeTrue(long seed, String witness) {
+        assertNoViolation(run(forecasts(witness), LongStream.of(seed)), " --forecasts" + witness);
     }
 
     private static Swarm forecasts(String witness) {

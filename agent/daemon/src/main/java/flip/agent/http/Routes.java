@@ -57,6 +57,7 @@ final class Routes {
                 get("/v1/elections", READ, this::elections, "after"),
                 get("/v1/failovers", READ, request -> Response.ok(service.failovers())),
                 get("/v1/incidents", READ, request -> Response.ok(IncidentReport.all(service.failovers()))),
+                get("/v1/timelines", READ, request -> Response.ok(service.timelines())),
                 get("/v1/plan", READ, this::plan, "down", "up"),
                 get("/v1/explain", READ, this::explain, "system", "datum"),
                 post("/v1/orders", WRITE, this::execute),
