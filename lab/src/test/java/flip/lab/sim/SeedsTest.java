@@ -180,7 +180,13 @@ class SeedsTest {
 
     /** Seeds with forecasts that once were wrong, and one with a failback of a single group, which I13 must allow. */
     @ParameterizedTest
-    @CsvSource({"500, ''", "108380000, ' --witness store'", "7004, ' --witness store'"})
+    @CsvSource({
+        "500, ''",
+        "108380000, ' --witness store'",
+        "7004, ' --witness store'",
+        "7013, ' --witness store'",
+        "7067, ' --witness gateway'"
+    })
     @Tag("extras")
     void theForecastsOfAStoredSeedComeTrue(long seed, String witness) {
         assertNoViolation(run(forecasts(witness), LongStream.of(seed)), " --forecasts" + witness);

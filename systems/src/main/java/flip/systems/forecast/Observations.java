@@ -50,7 +50,10 @@ public record Observations(
         ImmutableMap<DatumName, TakeoverWait> waits) {
 
     public static Observations of(NodeStatus status, Timing timing, List<AddressPings.Silence> silences) {
-        ImmutableSet<ServerId> unheard = unheardNonVoters(status, timing);
+        ImmutableSortedSet<ServerId> silent = ImmutableSortedSet.copyOf(Sets.union(
+                unheardNonVoters(status, timing),
+                Maps.filterValues(status.servers(), NodeStatus.ServerStatus::suspected)
+                        .keySet()));
         ImmutableMap.Builder<DatumName, ImmutableList<ServerId>> holders = ImmutableMap.builder();
         ImmutableSet.Builder<DatumName> missing = ImmutableSet.builder();
         ImmutableMap.Builder<DatumName, TakeoverWait> waits = ImmutableMap.builder();
@@ -59,8 +62,9 @@ public record Observations(
                 boolean isMissing = isMissing(status.view(), name, groupName, group);
                 Optional<TakeoverWait> wait =
                         group.holders().containsAll(group.owners()) ? Optional.empty() : TakeoverWait.of(system, group);
+                // In a pause, the status still lists a former owner that has died before its release.
                 ImmutableList<ServerId> living = group.holders().stream()
-                        .filter(it -> !unheard.contains(it))
+                        .filter(it -> !silent.contains(it))
                         .collect(ImmutableList.toImmutableList());
                 for (String id : group.data().keySet()) {
                     wait.ifPresent(it -> waits.put(new DatumName(name, id), it));
@@ -75,10 +79,7 @@ public record Observations(
         status.servers().forEach((id, server) -> server.unagreed().ifPresent(it -> unagreed.put(id, it)));
         return new Observations(
                 status.self(),
-                ImmutableSortedSet.copyOf(Sets.union(
-                        unheard,
-                        Maps.filterValues(status.servers(), NodeStatus.ServerStatus::suspected)
-                                .keySet())),
+                silent,
                 ImmutableSortedSet.copyOf(
                         Maps.filterValues(status.servers(), it -> !it.canVote()).keySet()),
                 unagreed.buildOrThrow(),

@@ -405,7 +405,7 @@ public final class DocumentDraft {
     public View viewUnder(ClusterSpec next) {
         View later = view.with(
                 ImmutableSortedSet.copyOf(Sets.filter(view.exclusions(), it -> !failbacks.test(it.system()))),
-                Maps.toMap(view.conditions().keySet(), it -> afterOrders(it, view.conditionsOf(it))));
+                Maps.toMap(view.conditions().keySet(), it -> afterOrders(next, it, view.conditionsOf(it))));
         View first = PlacementRules.placed(inForce, view, next, later);
         // A server that joins a system gets nothing at first. The forecast assumes that it then passes its checks.
         return first.conditions().equals(later.conditions())
@@ -415,12 +415,17 @@ public final class DocumentDraft {
 
     /**
      * Predicts a server's conditions under the new orders. A failback clears failures, and a drained server gives up
-     * its locks.
+     * its locks. A primary stays one, because flip does not demote it.
      */
-    private ServerConditions afterOrders(ServerId server, ServerConditions before) {
+    private ServerConditions afterOrders(ClusterSpec next, ServerId server, ServerConditions before) {
+        Set<String> followers =
+                Maps.filterValues(next.systems(), SystemSpec::isFollower).keySet();
         return new ServerConditions(
-                ImmutableSortedMap.copyOf(Maps.transformValues(
-                        before.health(), it -> isDrained(server) ? it.withRole(ServiceRole.STANDBY) : it)),
+                ImmutableSortedMap.copyOf(Maps.transformEntries(
+                        before.health(),
+                        (system, it) -> followers.contains(system) && isDrained(server)
+                                ? it.withRole(ServiceRole.STANDBY)
+                                : it)),
                 ImmutableSortedSet.copyOf(Sets.filter(before.failed(), it -> !failbacks.test(it))),
                 before.fenced());
     }
