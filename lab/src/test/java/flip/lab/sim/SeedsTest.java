@@ -167,15 +167,19 @@ class SeedsTest {
         assertNoViolation(runFresh(forecasts(witness), FRESH_PAIRS / 5), " --forecasts" + witness);
     }
 
-    /** If this fails because the mistake is gone, delete its constant. SimForecastTest has the other known ones. */
+    /** If this fails because the mistake is gone, delete its constant. SimForecastTest has further cases. */
     @ParameterizedTest
-    @CsvSource({"108380003, store", "108190008, gateway"})
+    @CsvSource({
+        "108380003, store, LATE_CLAIM_IN_PAUSE",
+        "108190008, gateway, LATE_CLAIM_IN_PAUSE",
+        "7035, store, NON_VOTERS_NEVER_TALK"
+    })
     @Tag("extras")
-    void aLateClaimInAPauseIsAKnownMisforecast(long seed, String witness) {
+    void aStoredSeedShowsItsKnownMisforecast(long seed, String witness, KnownMisforecast mistake) {
         ForecastTrial trial = new ForecastTrial(seed, forecasts(witness), new Trace());
 
         assertNoViolation(List.of(trial.run()), " --forecasts --witness " + witness);
-        assertThat(trial.excused()).contains(KnownMisforecast.LATE_CLAIM_IN_PAUSE);
+        assertThat(trial.excused()).contains(mistake);
     }
 
     /** Seeds with forecasts that once were wrong, and one with a failback of a single group, which I13 must allow. */

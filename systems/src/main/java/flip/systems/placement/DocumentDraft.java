@@ -421,11 +421,11 @@ public final class DocumentDraft {
         Set<String> followers =
                 Maps.filterValues(next.systems(), SystemSpec::isFollower).keySet();
         return new ServerConditions(
-                ImmutableSortedMap.copyOf(Maps.transformEntries(
-                        before.health(),
-                        (system, it) -> followers.contains(system) && isDrained(server)
-                                ? it.withRole(ServiceRole.STANDBY)
-                                : it)),
+                ImmutableSortedMap.copyOf(Maps.toMap(
+                        before.health().keySet(),
+                        it -> followers.contains(it) && isDrained(server)
+                                ? before.healthOf(it).withRole(ServiceRole.STANDBY)
+                                : before.healthOf(it))),
                 ImmutableSortedSet.copyOf(Sets.filter(before.failed(), it -> !failbacks.test(it))),
                 before.fenced());
     }
