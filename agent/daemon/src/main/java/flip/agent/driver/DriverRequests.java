@@ -23,6 +23,9 @@ final class DriverRequests {
     /** Time until the next poll while no request has a limit. */
     private static final long IDLE_NANOS = Duration.ofHours(1).toNanos();
 
+    /** Least time between two searches for overdue requests, for each request. */
+    private static final long PAUSE_NANOS_PER_REQUEST = 10_000;
+
     private final Deque<DriverRequest> waiting = new ArrayDeque<>();
     private final Map<Long, DriverRequest> sent = new LinkedHashMap<>();
     private long number;
@@ -169,6 +172,9 @@ final class DriverRequests {
             expiredLimits.removeIf(limit -> limit.isAtOnce() && more.isPositive() && limit.spare(more, nowNanos));
             sent.values().forEach(request -> request.limits().forEach(this::schedulePoll));
         }
+        // Each of thousands of requests has its own deadline, and a search for each would stall the agent for seconds.
+        long earliest = nowNanos + (sent.size() + waiting.size()) * PAUSE_NANOS_PER_REQUEST;
+        dueNanos = dueNanos - earliest < 0 ? earliest : dueNanos;
         return expiredLimits.stream()
                 .max(Comparator.comparing(ReplyDeadline::isAtOnce))
                 .map(ReplyDeadline::replace);

@@ -90,7 +90,9 @@ final class WatchAdapter implements NodeAdapter {
     public void use(ClusterSpec inForce) {
         ClusterSpec before = clusterSpec;
         clusterSpec = inForce;
-        if (!configs.isEmpty()) {
+        // A drain or a move is a new revision with the same settings.
+        if (!configs.isEmpty()
+                && !before.configuration().file().equals(inForce.configuration().file())) {
             updateInPlace(before);
         }
         watch.setWanted(WatchedAddresses.isAnyOf(clusterSpec, self));
