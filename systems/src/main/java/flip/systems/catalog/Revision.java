@@ -55,7 +55,13 @@ public record Revision(
     }
 
     public boolean isPaused() {
-        return !orders.isEmpty() && orders.stream().anyMatch(it -> it.kind() == Order.Kind.PAUSE);
+        // No stream, because this runs for each group of each full reconciliation.
+        for (Order order : orders) {
+            if (order.kind() == Order.Kind.PAUSE) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** The turn to reboot, if a server has it. */

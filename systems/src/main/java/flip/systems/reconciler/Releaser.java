@@ -17,12 +17,12 @@ import flip.systems.catalog.Verb;
 import flip.systems.placement.PlacedGroup;
 import flip.systems.placement.Plan;
 import flip.systems.placement.Reassignment;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
@@ -57,7 +57,7 @@ final class Releaser {
      * Data that were released only because the lease ended, and that no plan has taken from this incarnation since.
      * Nobody else can have had them, so their connections may continue if the lease returns.
      */
-    private final Set<DatumName> suspended = new TreeSet<>();
+    private final Set<DatumName> suspended = new LinkedHashSet<>();
 
     Releaser(
             ServerId self,
