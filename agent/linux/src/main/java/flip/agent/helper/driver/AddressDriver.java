@@ -51,7 +51,13 @@ public final class AddressDriver {
     /** Time between two looks at a silent agent, to see whether it is only busy. */
     private static final Duration LOOK_PERIOD = Duration.ofMillis(10);
 
-    /** Longest wait for a busy agent, which may be in an endless loop. */
+    /**
+     * Wait for a busy agent, for each address that it has lost. An agent in an endless loop looks the same, and a pair
+     * without a tiebreaker serves nothing until the will is sent. So only much work excuses a long silence.
+     */
+    private static final Duration BUSY_TIMEOUT_PER_ADDRESS = Duration.ofMillis(20);
+
+    /** Longest wait for a busy agent. */
     private static final Duration BUSY_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Duration AUDIT_PERIOD = Duration.ofMinutes(1);
@@ -344,7 +350,10 @@ public final class AddressDriver {
         // If this process is late, the whole host has probably stalled, and the agent is only just waking up. The will
         // would end the suspended connections, and it has lost as much of its head start over the vote.
         willDue = kernel.now().plus(SILENCE_TIMEOUT).plus(holdings.mayLingerAfterSuspension() ? late : Duration.ZERO);
-        busyUntil = kernel.now().plus(BUSY_TIMEOUT);
+        // The leases of several systems may end one after the other, and their times add up.
+        Duration excused = BUSY_TIMEOUT_PER_ADDRESS.multipliedBy(leaving.size() - failures.size());
+        Moment excusedUntil = Moment.later(busyUntil, kernel.now()).plus(excused);
+        busyUntil = Moment.earlier(excusedUntil, kernel.now().plus(BUSY_TIMEOUT));
         holdings.finish();
     }
 

@@ -10,6 +10,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -87,7 +89,7 @@ class AddressDriverTranscriptTest {
     @Test
     void aBusyAgentMayAnswerLate() throws IOException {
         agentBusyUntil = Duration.ofMillis(1500);
-        host.at(0, "renew ip 1000", WILL, ALIVE);
+        holdsWithWill(50);
         host.at(1500, DOWN);
         host.at(3000, "4 nowill");
 
@@ -96,14 +98,31 @@ class AddressDriverTranscriptTest {
         assertThat(host.transcript).endsWith("1000: released ip", "1500: 3 ok", "3000: 4 ok");
     }
 
+    private void holdsWithWill(int addresses) {
+        Stream<String> more =
+                IntStream.range(101, 100 + addresses).mapToObj(it -> it + " alive ip 192.0.2." + it + ON_LO);
+        host.at(0, Stream.concat(Stream.of("renew ip 1000", WILL, ALIVE), more).toArray(String[]::new));
+    }
+
+    /** A pair without a tiebreaker cannot vote, so nobody has the address until the will is sent. */
     @Test
-    void anAgentThatStaysBusyCountsAsHungInTheEnd() throws IOException {
+    void withFewAddressesAnEndlessLoopHardlyDelaysTheWill() throws IOException {
         agentBusyUntil = Duration.ofDays(1);
-        host.at(0, "renew ip 1000", WILL, ALIVE);
+        holdsWithWill(1);
 
         assertThat(runUntil(20_000)).isEqualTo(0);
 
-        assertThat(host.transcript).contains("1000: released ip", "11030: sends will");
+        assertThat(host.transcript).contains("1000: released ip", "1050: sends will");
+    }
+
+    @Test
+    void anAgentThatStaysBusyCountsAsHungInTheEnd() throws IOException {
+        agentBusyUntil = Duration.ofDays(1);
+        holdsWithWill(50);
+
+        assertThat(runUntil(20_000)).isEqualTo(0);
+
+        assertThat(host.transcript).contains("1000: released ip", "2030: sends will");
     }
 
     @Test
