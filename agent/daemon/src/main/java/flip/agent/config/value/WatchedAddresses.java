@@ -35,13 +35,14 @@ public final class WatchedAddresses {
 
     /**
      * The results of {@link #of(SystemSpec, boolean)}, by the identity of the system. Each scan of the host needs them,
-     * and a change needs them several times.
+     * and a change needs them several times. The result for a former revision is dropped only when its segment of the
+     * map is used, so there is just one segment.
      */
     private static final Map<SystemSpec, ImmutableSet<Watched>> OURS =
-            new MapMaker().weakKeys().makeMap();
+            new MapMaker().concurrencyLevel(1).weakKeys().makeMap();
 
     private static final Map<SystemSpec, ImmutableSet<Watched>> OF_OTHERS =
-            new MapMaker().weakKeys().makeMap();
+            new MapMaker().concurrencyLevel(1).weakKeys().makeMap();
 
     private WatchedAddresses() {}
 

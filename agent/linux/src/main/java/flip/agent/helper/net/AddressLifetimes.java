@@ -129,10 +129,12 @@ final class AddressLifetimes implements AutoCloseable {
     void forget(Collection<VirtualAddress> addresses) {
         sending.lock();
         try {
+            boolean wasAnyTracked = false;
             for (VirtualAddress address : addresses) {
-                if (tracked.remove(address.key()) != null) {
-                    dueAtEnd.clear();
-                }
+                wasAnyTracked |= tracked.remove(address.key()) != null;
+            }
+            if (wasAnyTracked) {
+                dueAtEnd.clear();
             }
         } finally {
             sending.unlock();
