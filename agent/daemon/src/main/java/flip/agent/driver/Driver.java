@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -49,6 +50,9 @@ final class Driver implements ResidentProgram {
      * for a lock of the kernel, or its answer may be in the pipe.
      */
     private static final Duration PROGRESS_TIME = Duration.ofMillis(200);
+
+    /** The thread of the embedded watch. Its announcements go on while the driver hangs, and prove nothing. */
+    private static final String WATCH_THREAD = "flip-watch";
 
     /** A request, and the word in {@code hello} by which a driver offers it. */
     private static final String SUSPEND = "suspend";
@@ -83,6 +87,10 @@ final class Driver implements ResidentProgram {
 
     private long leaseEndMillis;
     private boolean offersKernelLease;
+
+    /** While the kernel lease does not work, the end of the last lease that the process may have refused. */
+    private OptionalLong refusedLeaseEndNanos = OptionalLong.empty();
+
     private long lastAtWorkNanos = System.nanoTime();
     private BooleanSupplier isAtWork = () -> false;
 
@@ -257,6 +265,7 @@ final class Driver implements ResidentProgram {
             request.failUnasked(ready ? "driver " + name + " cannot linger" : "driver " + name + " is not running");
         } else {
             requests.add(request, run.limit(), nowNanos);
+            fallback.onWaiting(run);
         }
     }
 
@@ -304,7 +313,7 @@ final class Driver implements ResidentProgram {
 
     @Override
     public void onProcess(DriverProcess process) {
-        isAtWork = () -> ProcFs.isAtWork(process.pid(), _ -> true);
+        isAtWork = () -> ProcFs.isAtWork(process.pid(), thread -> !thread.equals(WATCH_THREAD));
         fallback.use(name.equals(ResourceAgent.JOBS) ? process.lock().map(JobCleanup::new) : process.cleanup());
         if (wanted.orElse(false)) {
             fallback.prepare();
@@ -321,6 +330,7 @@ final class Driver implements ResidentProgram {
         offersLinger = offers.contains(Verb.LINGER.word());
         trackingFailure = "";
         awaitsTracking = false;
+        refusedLeaseEndNanos = OptionalLong.empty();
         offersKernelLease = offers.contains("kernel_lease=nftables");
         askForClock(ReplyDeadline.prompt(replyTimeout, false, nowNanos), nowNanos);
     }
@@ -332,6 +342,10 @@ final class Driver implements ResidentProgram {
         DriverRequest request = DriverRequest.of("clock", answer -> {
             confirmedLeaseEndMillis = renewedUntilMillis;
             confirmedLeaseEndNanos = renewedUntil;
+            // A refusal would have come before this answer. A lease that is over may never have reached the kernel.
+            if (renewedUntil - refusedLeaseEndNanos.orElse(renewedUntil) > 0 && renewedUntil - System.nanoTime() > 0) {
+                refusedLeaseEndNanos = OptionalLong.empty();
+            }
             onClockReply(answer);
         });
         requests.limit(request, limit);
@@ -392,6 +406,10 @@ final class Driver implements ResidentProgram {
                             DriverMessage.shown(job.how()));
             return true;
         }
+        if (message instanceof DriverMessage.KernelLeaseFailed) {
+            refusedLeaseEndNanos = OptionalLong.of(leaseEndNanos);
+            return false; // The supervisor logs it, like any refusal.
+        }
         if (message instanceof DriverMessage.Lost lost) {
             node.accept(new Event.Removed(lost.system(), lost.datum()));
             return true;
@@ -450,10 +468,11 @@ final class Driver implements ResidentProgram {
     /**
      * Returns how much later than that the process may answer. The kernel needs seconds to remove thousands of
      * addresses, which it has silenced already, and would be no faster after a kill. A process that is stopped or
-     * blocked gets no more time.
+     * blocked gets no more time. Nor does one whose kernel lease has failed, because its addresses may still answer
+     * (I3).
      */
     private Duration grace(long nowNanos) {
-        if (!isAllUnderKernelLease()) {
+        if (!isAllUnderKernelLease() || refusedLeaseEndNanos.isPresent()) {
             return Duration.ZERO;
         }
         if (isAtWork.getAsBoolean()) {

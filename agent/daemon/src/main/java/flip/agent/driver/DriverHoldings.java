@@ -1,19 +1,19 @@
 package flip.agent.driver;
 
-import flip.systems.catalog.DatumName;
+import com.google.common.collect.HashBasedTable;
+import com.google.common.collect.Table;
 import flip.systems.catalog.Verb;
 import flip.systems.event.Run;
 import flip.systems.event.RunOutcome;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Data that one driver holds, and the callbacks for their loss. */
 final class DriverHoldings {
-    private final Map<DatumName, Consumer<String>> held = new LinkedHashMap<>();
+    /** By system and datum, because the leases of thousands of systems may end one after the other. */
+    private final Table<String, String, Consumer<String>> held = HashBasedTable.create();
 
     boolean isEmpty() {
         return held.isEmpty();
@@ -31,10 +31,9 @@ final class DriverHoldings {
                     ? new RunOutcome.Unleased(took, reason)
                     : new RunOutcome.Failed(took, reason);
         }
-        DatumName datum = new DatumName(run.system(), run.datum());
         switch (run.verb()) {
-            case ALIVE, LINGER -> held.put(datum, lost);
-            case DOWN -> held.remove(datum);
+            case ALIVE, LINGER -> held.put(run.system(), run.datum(), lost);
+            case DOWN -> held.remove(run.system(), run.datum());
         }
         return new RunOutcome.Succeeded(took);
     }
@@ -45,7 +44,8 @@ final class DriverHoldings {
             systemLost(released.system());
         } else if (driverMessage instanceof DriverMessage.Unreleased unreleased) {
             lost(
-                    new DatumName(unreleased.system(), unreleased.datum()),
+                    unreleased.system(),
+                    unreleased.datum(),
                     "its lease has ended, and releasing it failed: " + DriverMessage.shown(unreleased.reason()));
             // The other data of the system were released, or follow in messages of their own.
             systemLost(unreleased.system());
@@ -57,13 +57,12 @@ final class DriverHoldings {
     }
 
     private void systemLost(String system) {
-        List.copyOf(held.keySet()).stream()
-                .filter(datum -> datum.system().equals(system))
-                .forEach(datum -> lost(datum, "its lease has ended, and the driver has released it"));
+        List.copyOf(held.row(system).keySet())
+                .forEach(datum -> lost(system, datum, "its lease has ended, and the driver has released it"));
     }
 
-    private void lost(DatumName datum, String reason) {
-        Optional.ofNullable(held.remove(datum)).ifPresent(callback -> callback.accept(reason));
+    private void lost(String system, String datum, String reason) {
+        Optional.ofNullable(held.remove(system, datum)).ifPresent(callback -> callback.accept(reason));
     }
 
     void allLost(String reason) {

@@ -60,6 +60,9 @@ public sealed interface DriverMessage {
     /** The lease has ended, and this datum could not be released. */
     record Unreleased(String system, String datum, String reason) implements DriverMessage {}
 
+    /** A renewal has not reached the kernel, which may have no rules that would silence the addresses. */
+    record KernelLeaseFailed() implements DriverMessage {}
+
     /** Somebody else removed a datum from a driver. */
     record Lost(String system, String datum) implements DriverMessage {}
 
@@ -163,6 +166,7 @@ public sealed interface DriverMessage {
             Syntax.of(
                     "yielded (\\S+) (\\S+) ([0-9a-f:]{17})",
                     line -> new Yielded(name(line, 1), name(line, 2), line.group(3))),
+            Syntax.of("refused renew \\S+ no kernel lease.*", line -> new KernelLeaseFailed()),
             Syntax.of("ping", line -> new Ping()),
             Syntax.of("deaf (\\S+)(?: (.*))?", line -> new Deaf(line.group(1), rest(line, 2))),
             Syntax.of("hears (\\S+)", line -> new Hears(line.group(1))));

@@ -60,10 +60,6 @@ final class DriverRequest {
         return run.isPresent();
     }
 
-    boolean isFor(long which) {
-        return run.filter(it -> it.id() == which).isPresent();
-    }
-
     /**
      * Returns whether the request starts or stops a unit. systemd limits the time for that, and the driver kills the
      * unit at the end of the lease by itself, so a late answer does not mean that the driver hangs. Only a late answer

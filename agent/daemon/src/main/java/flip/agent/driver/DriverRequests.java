@@ -1,14 +1,12 @@
 package flip.agent.driver;
 
-import com.google.common.collect.Lists;
 import flip.agent.driver.ResidentProgram.Directive;
 import flip.agent.script.ScriptRunner;
 import flip.systems.event.Run;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,8 +24,12 @@ final class DriverRequests {
     /** Least time between two searches for overdue requests, for each request. */
     private static final long PAUSE_NANOS_PER_REQUEST = 10_000;
 
-    private final Deque<DriverRequest> waiting = new ArrayDeque<>();
+    private final WaitingRequests waiting = new WaitingRequests();
     private final Map<Long, DriverRequest> sent = new LinkedHashMap<>();
+
+    /** The number under which each run in {@link #sent} was sent. The end of a lease may hurry thousands of them. */
+    private final Map<Long, Long> numbersByRun = new HashMap<>();
+
     private long number;
     private long dueNanos = System.nanoTime();
 
@@ -45,11 +47,11 @@ final class DriverRequests {
     }
 
     boolean isAnyDownWaiting() {
-        return waiting.stream().anyMatch(DriverRequest::isDown);
+        return waiting.isAnyDown();
     }
 
     boolean isAnyUrgentWaiting() {
-        return isAnyWaiting() && waiting.stream().anyMatch(DriverRequest::isUrgent);
+        return waiting.isAnyUrgent();
     }
 
     Stream<Run> waitingRuns() {
@@ -58,18 +60,19 @@ final class DriverRequests {
 
     /** Adds a run that waits until the driver is ready. The limit counts from now. */
     void add(DriverRequest request, Duration limit, long nowNanos) {
-        waiting.add(request);
+        waiting.addLast(request);
         limit(request, ReplyDeadline.ofRun(limit, false, nowNanos));
     }
 
     /** Removes the request that has waited longest, and returns it. */
     DriverRequest next() {
-        return waiting.remove();
+        return waiting.removeFirst();
     }
 
     /** Counts the request as sent. Returns its line. */
     String send(DriverRequest request, long nowNanos) {
         sent.put(++number, request);
+        request.run().ifPresent(run -> numbersByRun.put(run.id(), number));
         if (request.isForUnit()) {
             request.limits().clear();
         }
@@ -93,6 +96,7 @@ final class DriverRequests {
     /** Passes an answer on. Returns whether there was such a request. */
     boolean answered(DriverMessage.Answer answer) {
         Optional<DriverRequest> request = Optional.ofNullable(sent.remove(answer.number()));
+        request.flatMap(DriverRequest::run).ifPresent(run -> numbersByRun.remove(run.id()));
         if (sent.isEmpty() && waiting.isEmpty()) {
             dueNanos = System.nanoTime() + IDLE_NANOS;
         }
@@ -104,9 +108,9 @@ final class DriverRequests {
      * Ends a run early. A run that was sent has the grace period to be answered. Returns whether there was such a run.
      */
     boolean cancel(long run, Duration grace, long nowNanos) {
-        Optional<DriverRequest> unsent = find(waiting.stream(), run);
-        unsent.filter(waiting::remove).ifPresent(request -> request.failUnasked("ended early"));
-        Optional<DriverRequest> request = find(sent.values().stream(), run);
+        Optional<DriverRequest> unsent = waiting.removeRun(run);
+        unsent.ifPresent(request -> request.failUnasked("ended early"));
+        Optional<DriverRequest> request = findSent(run);
         request.ifPresent(it -> {
             it.limits().clear();
             limit(it, ReplyDeadline.ofRun(grace, true, nowNanos));
@@ -116,24 +120,21 @@ final class DriverRequests {
 
     /** Returns the number under which a run was sent, if it is for a unit and has no answer yet. */
     Optional<Long> sentForUnit(long run) {
-        return sent.entrySet().stream()
-                .filter(it -> it.getValue().isFor(run) && it.getValue().isForUnit())
-                .map(Map.Entry::getKey)
-                .findFirst();
+        return findSent(run).filter(DriverRequest::isForUnit).map(_ -> numbersByRun.get(run));
     }
 
     /** Makes a run urgent. The limit counts from now, or from when the request is sent. */
     void makeUrgent(long run, Duration limit, long nowNanos) {
-        find(waiting.stream(), run).ifPresent(request -> request.makeUrgent(limit));
-        find(sent.values().stream(), run).ifPresent(request -> {
+        waiting.makeUrgent(run, limit);
+        findSent(run).ifPresent(request -> {
             request.makeUrgent(limit);
             request.limitUrgent(nowNanos);
             request.limits().forEach(this::schedulePoll);
         });
     }
 
-    private static Optional<DriverRequest> find(Stream<DriverRequest> requests, long run) {
-        return requests.filter(each -> each.isFor(run)).findFirst();
+    private Optional<DriverRequest> findSent(long run) {
+        return Optional.ofNullable(numbersByRun.get(run)).map(sent::get);
     }
 
     /** Returns when {@link #overdue} has something to do at the latest. */
@@ -154,11 +155,8 @@ final class DriverRequests {
             return Optional.empty();
         }
         dueNanos = nowNanos + IDLE_NANOS;
-        List<DriverRequest> expired = waiting.stream()
-                .filter(each -> !expiredLimits(each, false, nowNanos).isEmpty())
-                .toList();
-        waiting.removeAll(expired);
-        expired.forEach(request -> request.failUnasked(problem));
+        waiting.removeAll(each -> !expiredLimits(each, false, nowNanos).isEmpty())
+                .forEach(request -> request.failUnasked(problem));
         List<ReplyDeadline> expiredLimits = new ArrayList<>();
         boolean isRunBefore = false;
         for (DriverRequest request : sent.values()) {
@@ -195,12 +193,15 @@ final class DriverRequests {
     void failSent(String reason, Predicate<Run> keep) {
         List<DriverRequest> requests = List.copyOf(sent.values());
         sent.clear();
+        numbersByRun.clear();
         Predicate<DriverRequest> waitsAgain = each ->
                 (each.isUrgent() && !each.isLinger()) || each.run().filter(keep).isPresent();
         List<DriverRequest> kept = requests.stream().filter(waitsAgain).toList();
-        Lists.reverse(kept).forEach(waiting::addFirst);
-        requests.stream().filter(waitsAgain.negate()).forEach(each -> each.fail(reason));
+        List<DriverRequest> failed =
+                requests.stream().filter(waitsAgain.negate()).toList();
         kept.forEach(DriverRequest::sendAgain);
+        kept.reversed().forEach(waiting::addFirst);
+        failed.forEach(each -> each.fail(reason));
     }
 
     void failWaiting(String reason, Predicate<Run> keep) {
@@ -214,10 +215,6 @@ final class DriverRequests {
     }
 
     private List<DriverRequest> removeWaiting(Predicate<Run> which) {
-        Predicate<DriverRequest> matches =
-                request -> request.run().filter(which).isPresent();
-        List<DriverRequest> removed = waiting.stream().filter(matches).toList();
-        waiting.removeIf(matches);
-        return removed;
+        return waiting.removeAll(request -> request.run().filter(which).isPresent());
     }
 }

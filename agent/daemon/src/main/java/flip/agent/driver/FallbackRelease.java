@@ -39,6 +39,12 @@ final class FallbackRelease {
     private boolean prepared;
     private boolean running;
 
+    /**
+     * Whether {@link #serve} has found nothing to do, and nothing has changed since. After a failed cleanup, it would
+     * otherwise go through all data for each of thousands of downs.
+     */
+    private boolean isIdle;
+
     /** A datum with the config that says where it is. */
     private record Target(DatumName name, String configJson) {
         Target(Run run) {
@@ -60,6 +66,7 @@ final class FallbackRelease {
     /** Names the cleanup for the process that has just said hello. A user's driver has none. */
     void use(Optional<Cleanup> next) {
         cleanup = next;
+        isIdle = false;
     }
 
     /** Loads the code of the cleanup now, so that the first release is fast and needs no disk. */
@@ -67,6 +74,14 @@ final class FallbackRelease {
         if (!prepared && cleanup.isPresent()) {
             prepared = true;
             background.execute(cleanup.get()::prepare);
+        }
+    }
+
+    /** Notes that a run has begun to wait. */
+    void onWaiting(Run run) {
+        Target target = new Target(run);
+        if (covers(run) && (released.contains(target) || !tried.contains(target))) {
+            isIdle = false;
         }
     }
 
@@ -79,13 +94,14 @@ final class FallbackRelease {
 
     void onSucceeded(Run run) {
         if (run.verb() == Verb.DOWN) {
-            maybeHeld.remove(nameOf(run));
+            isIdle &= maybeHeld.remove(nameOf(run)) == null;
         }
     }
 
     void forgetResults() {
         tried.clear();
         released.clear();
+        isIdle = false;
     }
 
     /** Returns whether the process may hold something, and all of that has {@code kernel_lease}. */
@@ -110,7 +126,7 @@ final class FallbackRelease {
 
     /** Answers the waiting downs whose data are gone, and starts a cleanup for the rest. */
     void serve(DriverRequests requests) {
-        if (cleanup.isEmpty() || running) {
+        if (cleanup.isEmpty() || running || isIdle) {
             return;
         }
         requests.succeedWaiting(
@@ -119,7 +135,8 @@ final class FallbackRelease {
                         maybeHeld.values().stream(), requests.waitingRuns().filter(this::covers))
                 .filter(run -> !tried.contains(new Target(run)))
                 .toList();
-        if (!batch.isEmpty()) {
+        isIdle = batch.isEmpty();
+        if (!isIdle) {
             running = true;
             Cleanup current = cleanup.get();
             background.execute(() -> {

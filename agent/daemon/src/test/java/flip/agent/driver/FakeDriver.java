@@ -54,6 +54,8 @@ public final class FakeDriver implements AutoCloseable {
             'alive buggy') echo 'flip-internal-error: a bug' >&2; echo "$id ok" ;;
                 'down sticks') [ -e "$here/stuck" ] || { : >"$here/stuck"; while :; do sleep 1; done; }; echo "$id ok" ;;
                 'down toils') (sleep 1; : >"$here/toiled") & until [ -e "$here/toiled" ]; do :; done; echo "$id ok" ;;
+                'down watches') [ -e "$here/stuck" ] || { : >"$here/stuck"; printf flip-watch >/proc/$$/comm
+                    (sleep 1; : >"$here/toiled") & until [ -e "$here/toiled" ]; do :; done; }; echo "$id ok" ;;
                 'alive silent') ;;
                 *unleased) echo "$id unleased it is over" ;;
                 *fails) echo "$id failed no such interface" ;;

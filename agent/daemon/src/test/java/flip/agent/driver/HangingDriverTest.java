@@ -137,7 +137,7 @@ class HangingDriverTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"toils, true, 1", "toils, false, 2", "sticks, true, 2"})
+    @CsvSource({"toils, true, 1", "toils, false, 2", "sticks, true, 2", "watches, true, 2"})
     void aLateDriverIsSparedOnlyWhileItWorksUnderAKernelLease(String datum, String kernelLease, int processes)
             throws IOException {
         fake.with("words", "kernel_lease=nftables");

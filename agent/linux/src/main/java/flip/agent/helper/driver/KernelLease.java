@@ -188,6 +188,7 @@ final class KernelLease {
             }
         } catch (IOException e) {
             timers = List.of();
+            // The agent knows these first words, and no longer counts on the kernel.
             Refusal refusal = new Refusal("no kernel lease: " + e.getMessage(), false);
             for (String system : slots.systems()) {
                 refusals.put(system, refusal);
