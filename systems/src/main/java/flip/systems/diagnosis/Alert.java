@@ -8,7 +8,8 @@ import java.util.Optional;
 /**
  * An alert that is due. It describes the present state, also when it is the retry of an earlier one.
  *
- * @param key what a pager can merge alerts by. It stays the same up to the all-clear, and on all servers of a cluster
+ * @param key what a pager can merge alerts by. It stays the same up to the all-clear. It is also the same on all
+ *     servers of a cluster, unless the first alert was about an error that the others cannot see
  * @param errors the errors that have lasted; empty if there are none. An outage among them may name no server
  * @param headline the worst of the errors that have lasted; empty if the alert is not about the errors, or is an
  *     all-clear

@@ -93,7 +93,7 @@ public final class AlertPolicy {
      *
      * @param errors those of the last alert that was delivered
      * @param untold ids of the moves that wait for an alert
-     * @param key the {@link Alert#key}; empty if there is none yet
+     * @param key the {@link Alert#key} of the alerts that wait for an all-clear; empty if there are none
      */
     public record Memory(ImmutableSortedSet<ProblemId> errors, ImmutableList<Long> untold, String key) {
         /** The memory of a server that has never sent an alert. */
@@ -139,6 +139,7 @@ public final class AlertPolicy {
      */
     private Optional<Moment> openSince;
 
+    /** The key of that incident. It is empty if there is none, or if an earlier version has opened it. */
     private String key;
 
     /**
@@ -158,8 +159,8 @@ public final class AlertPolicy {
         untold.forEach(it -> deferred.put(it, now));
         counted = ids(earlier);
         startedAt = now;
-        openSince = told.isEmpty() ? Optional.empty() : Optional.of(now);
         key = memory.key();
+        openSince = told.isEmpty() && key.isEmpty() ? Optional.empty() : Optional.of(now);
     }
 
     /**
@@ -176,10 +177,6 @@ public final class AlertPolicy {
         Set<DatumName> unserved = extent.update(now, diagnosis);
         count(now, moves);
         endDeferrals(now, moves, oldConnections);
-        // Each server notices a fault at another time and in another view, so only the cluster's id is the same on all.
-        if (clusterId != 0 && (key.isEmpty() || openSince.isEmpty())) {
-            key = "flip-%016x".formatted(clusterId);
-        }
         Optional<Finding> headline = headline(now, diagnosis, errors);
         boolean hasSpread = headline.filter(it -> extent.isUntold(now, it)).isPresent();
         // An all-clear would be false while an error is present that has not lasted yet. Any other alert needs an
@@ -197,7 +194,12 @@ public final class AlertPolicy {
         namedInFlight = namedBy(diagnosis, errors);
         unservedInFlight = unserved;
         inFlight = Optional.of(alert(
-                news, news == News.NONE ? told : errors, headline.filter(it -> news != News.NONE), diagnosis, moves));
+                news,
+                news == News.NONE ? told : errors,
+                headline.filter(it -> news != News.NONE),
+                diagnosis,
+                moves,
+                clusterId));
         return inFlight;
     }
 
@@ -212,6 +214,7 @@ public final class AlertPolicy {
         if (alert.news() == News.ALL_CLEAR) {
             tracker.close();
             openSince = Optional.empty();
+            key = "";
         }
         toldAt = now;
         named = namedInFlight;
@@ -243,7 +246,8 @@ public final class AlertPolicy {
             ImmutableSortedSet<ProblemId> errors,
             Optional<Finding> headline,
             Diagnosis diagnosis,
-            List<Move> moves) {
+            List<Move> moves,
+            long clusterId) {
         boolean isCritical = diagnosis.verdict() == Verdict.CRITICAL;
         Stream<Finding> worst = isCritical
                 ? diagnosis.findings().stream().filter(it -> Verdict.of(it.code()) == Verdict.CRITICAL)
@@ -257,22 +261,35 @@ public final class AlertPolicy {
         Incident incident = tracker.incidentSince(
                 first, moves.stream().filter(it -> it.isOver() || isCritical).toList());
         Level level = level(news, diagnosis);
+        String alertKey = key.isEmpty() ? newKey(clusterId, errors) : key;
         if (level == Level.CRITICAL || level == Level.WARNING) {
+            key = alertKey;
             openSince = Optional.of(Moment.earlier(incident.begin(), openSince.orElse(Moment.FOREVER)));
         }
-        key = key.isEmpty() ? "flip-" + self : key;
         boolean mayBeOlder =
                 Range.closedOpen(startedAt, startedAt.plus(Incident.STATUS_LAG)).contains(incident.begin());
         return new Alert(
                 news,
                 level,
-                key,
+                alertKey,
                 errors,
                 headline,
                 ImmutableList.copyOf(untold),
                 incident,
                 mayBeOlder,
                 tracker.unhealthyAt());
+    }
+
+    /**
+     * Each server notices a fault at another time and in another view, so only the cluster's id is the same on all. An
+     * error that the others cannot see needs a key of its own, or their next all-clear would close its page.
+     */
+    private String newKey(long clusterId, Set<ProblemId> errors) {
+        if (clusterId == 0) {
+            return "flip-" + self;
+        }
+        String shared = "flip-%016x".formatted(clusterId);
+        return errors.stream().anyMatch(it -> it.code().isLocal()) ? shared + "-" + self : shared;
     }
 
     private Level level(News news, Diagnosis diagnosis) {

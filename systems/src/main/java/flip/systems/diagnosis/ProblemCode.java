@@ -132,6 +132,35 @@ public enum ProblemCode {
         };
     }
 
+    /** Returns whether the server that has this error is usually the only one whose status shows it. */
+    boolean isLocal() {
+        return switch (this) {
+            case ELECTIONS_STALLED,
+                    ELECTION_SOCKET_FAILED,
+                    ADDRESS_CONFLICT,
+                    ADDRESS_MISPLACED,
+                    ADDRESS_REMOVED,
+                    LISTEN_ADDRESS_LOST,
+                    NO_CARRIER,
+                    LINK_SILENT,
+                    PATH_LOST,
+                    DRIVER_NOT_READY,
+                    KERNEL_LEASE_MISSING,
+                    PRIVILEGE_MISSING,
+                    PROGRAM_MISSING,
+                    PLUGIN_FAILED,
+                    CONFIG_REFUSED,
+                    CONFIG_UNSAFE,
+                    RESTART_NEEDED,
+                    KEY_WEAK,
+                    INTERNAL_ERROR,
+                    HTTP_UNAVAILABLE,
+                    CERTIFICATE_EXPIRED,
+                    SYSLOG_UNREACHABLE -> true;
+            default -> false;
+        };
+    }
+
     /** The code as JSON, metrics and the runbook spell it. */
     public String label() {
         return Ascii.toLowerCase(name());

@@ -228,6 +228,32 @@ class AlertPolicyTest {
         assertThat(during(100, DOWN)).extracting(Alert::key).containsExactly("flip-00000000000000b2");
     }
 
+    /** The other servers do not know of such an error, so their next all-clear would close its page. */
+    @Test
+    void anErrorThatOnlyThisServerSeesGetsAKeyOfItsOwn() {
+        Finding conflict = Finding.of(ProblemCode.ADDRESS_CONFLICT, SELF);
+
+        List<Alert> alerts = during(100, conflict);
+        alerts.addAll(during(100, conflict, DOWN));
+        alerts.addAll(during(100));
+
+        assertThat(alerts).hasSize(3).extracting(Alert::key).containsOnly("flip-00000000000000a1-a");
+        assertThat(during(100, DOWN)).extracting(Alert::key).containsExactly("flip-00000000000000a1");
+    }
+
+    /** A page that stayed open would swallow the next incident, which has the same key. */
+    @Test
+    void theAlertOfAMoveGetsItsAllClearAfterARestart() {
+        moves.add(move(2, MoveCause.SERVER_DOWN, OTHER, SELF));
+        assertThat(during(10, DOWN)).extracting(Alert::level).containsExactly(Alert.Level.WARNING);
+
+        restart(Duration.ZERO);
+
+        assertThat(during(100)).extracting(Alert::level).containsExactly(Alert.Level.OK);
+        restart(Duration.ZERO);
+        assertThat(during(100)).isEmpty();
+    }
+
     @Test
     void aMoveThatGetsNoAllClearIsOnlyInformation() {
         moves.add(move(2, MoveCause.LEADER_CHANGED, OTHER, SELF));
