@@ -441,10 +441,8 @@ public final class Node {
                 case Action.Await await -> effects.addAll(membership.awaits(now, await.servers()));
                 case Action.Report told -> {
                     // These are sent before the queued effects. A report may take several messages, and if the header
-                    // of
-                    // the first already announced the release, the successor could acquire an address before it knows
-                    // where
-                    // to pass its old connections.
+                    // of the first already announced the release, the successor could acquire an address before it
+                    // knows where to pass its old connections.
                     membership.report(now, told.to(), told.report()).forEach(it -> interpret(now, it, world));
                 }
                 case Action.ForgetStarted forget -> world.forgetStarted(forget.name());
@@ -652,9 +650,15 @@ public final class Node {
 
     /** Returns those of the data that have owners, each of which is known to hold them. */
     public ImmutableSet<DatumName> held(Set<DatumName> names) {
+        if (reconciler.desiredState().isPlanMissing()) {
+            return ImmutableSet.of();
+        }
         OwnerReports reports = ownerReports();
         return names.stream()
-                .filter(it -> !plan().owners(it).isEmpty() && isHeld(it, plan().owners(it), reports))
+                .filter(it -> {
+                    List<ServerId> owners = plan().owners(it);
+                    return !owners.isEmpty() && isHeld(it, owners, reports);
+                })
                 .collect(ImmutableSet.toImmutableSet());
     }
 

@@ -45,6 +45,9 @@ public final class TimelineRecorder {
     private Map<DatumName, ImmutableList<Period>> pasts = Map.of();
     private Instant sampledAt = Instant.EPOCH;
 
+    /** The last answer, which is kept until a past changes, because making it visits each period of each datum. */
+    private Optional<List<Timeline>> described = Optional.empty();
+
     /** Adds the status of this time, and forgets the data that are no longer configured. */
     public synchronized void record(
             Instant time, NodeStatus status, ClusterSpec document, List<AddressPings.Silence> silences) {
@@ -74,12 +77,20 @@ public final class TimelineRecorder {
                 }
             }
         }
+        if (!next.equals(pasts)) { // This is quick, because a past that has not changed is the same object.
+            described = Optional.empty();
+        }
         pasts = next;
         sampledAt = time;
     }
 
     /** Returns the past of all data. */
     public synchronized List<Timeline> timelines() {
+        described = described.or(() -> Optional.of(describePasts()));
+        return described.orElseThrow();
+    }
+
+    private List<Timeline> describePasts() {
         ListMultimap<SystemPast, String> data =
                 MultimapBuilder.linkedHashKeys().arrayListValues().build();
         pasts.forEach((name, periods) -> data.put(new SystemPast(name.system(), periods), name.datum()));

@@ -96,6 +96,19 @@ class TimelineRecorderTest {
         assertThat(periods()).hasSize(TimelineRecorder.MAX_PERIODS).endsWith("400 HELD a");
     }
 
+    /** Each browser asks up to five times a second, and there may be thousands of data with a long past. */
+    @Test
+    void theTimelinesAreMadeAnewOnlyAfterAChange() {
+        sample(1, Outage.NONE, A);
+        var first = recorder.timelines();
+
+        sample(2, Outage.NONE, A);
+
+        assertThat(recorder.timelines()).isSameAs(first);
+        sample(3, Outage.NONE, B);
+        assertThat(periods()).containsExactly("1 HELD a", "3 HELD b");
+    }
+
     private List<String> periods() {
         return recorder.timelines().getFirst().periods().stream()
                 .map(it -> (Instant.parse(it.since()).getEpochSecond() + " " + it.state() + " " + it.server()).strip())
