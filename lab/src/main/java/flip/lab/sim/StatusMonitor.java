@@ -60,10 +60,8 @@ final class StatusMonitor implements SimHost.Listener, SimAlerts.Peers {
     /** Longest time between a recovery of a service and a move for its next failure, if that service is flapping. */
     private static final Duration FLAP_PERIOD = Duration.ofMinutes(4);
 
-    /**
-     * A mail may wait for 30 s until the other moves have ended, and for as long again until its server has a quorum.
-     */
-    private static final Duration MAX_MAIL_WAIT = Duration.ofMinutes(1);
+    /** A mail may wait so long until the other moves have ended, and as long again if its server lacks a quorum. */
+    private static final Duration MAX_MAIL_WAIT = Duration.ofSeconds(30);
 
     /**
      * The last server that was seen to serve a datum alone.
@@ -90,6 +88,9 @@ final class StatusMonitor implements SimHost.Listener, SimAlerts.Peers {
 
     /** When each server that owes the mail of a move last had a reason to wait with it. */
     private final Map<ServerId, Duration> unsettledAt = new TreeMap<>();
+
+    /** When each of them last could not tell what the cluster serves. */
+    private final Map<ServerId, Duration> uninformedAt = new TreeMap<>();
 
     /** The failovers that are under way, by the server that records them and their id. */
     private final SetMultimap<ServerId, Long> openFailovers = TreeMultimap.create();
@@ -330,10 +331,15 @@ final class StatusMonitor implements SimHost.Listener, SimAlerts.Peers {
             if (isUnsettled(move.to())) {
                 unsettledAt.put(sender, cluster.elapsed());
             }
+            if (isUninformed(move.to())) {
+                uninformedAt.put(sender, cluster.elapsed());
+            }
+            boolean wasUninformed =
+                    uninformedAt.getOrDefault(sender, Duration.ZERO).compareTo(move.seenAt()) >= 0;
             Duration deadline = Comparators.min(
                     mailbox.deadline(
                             sender, Comparators.max(move.seenAt(), unsettledAt.getOrDefault(sender, Duration.ZERO))),
-                    mailbox.deadline(sender, move.seenAt()).plus(MAX_MAIL_WAIT));
+                    mailbox.deadline(sender, move.seenAt()).plus(MAX_MAIL_WAIT.multipliedBy(wasUninformed ? 2 : 1)));
             if (cluster.elapsed().compareTo(deadline) > 0) {
                 throw new Violation(
                         "I23",
@@ -356,6 +362,12 @@ final class StatusMonitor implements SimHost.Listener, SimAlerts.Peers {
                         .anyMatch(it -> Verdict.of(it) == Verdict.CRITICAL
                                 || it == ProblemCode.NOT_HELD
                                 || it == ProblemCode.NOT_JOINED);
+    }
+
+    private boolean isUninformed(SimHost host) {
+        return diagnosis(host).stream()
+                .flatMap(it -> it.findings().stream())
+                .anyMatch(it -> it.code() == ProblemCode.NO_QUORUM || it.code() == ProblemCode.NO_CLUSTER);
     }
 
     private static boolean tells(SimAlerts.Mail mail, Untold move) {
