@@ -164,11 +164,6 @@ public record StatusReport(
             return state.equals("down");
         }
 
-        /** Returns whether the server has left, or has not come up yet. */
-        public boolean isOut() {
-            return state.equals("out");
-        }
-
         /** Returns whether the view does not name the server, as before a cluster is formed. */
         public boolean isUnknown() {
             return state.equals("unknown");
