@@ -23,7 +23,6 @@ nav:
   - Start:
       - Install: docs/start/install.md
       - Open the firewall: docs/start/firewall.md
-      - One machine: docs/start/one-machine.md
       - Prepare servers for a guide: docs/start/prepare.md
   - Guides:
       - Put it to use:

@@ -1,14 +1,17 @@
 package flip.agent.cli;
 
+import static java.util.Comparator.comparing;
 import static java.util.stream.Collectors.joining;
 
-import flip.agent.cli.common.AdminClient;
 import flip.agent.cli.help.ManPage;
 import flip.agent.reference.Markdown;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
@@ -19,25 +22,34 @@ import picocli.CommandLine.Model.UsageMessageSpec;
 /** The text of docs/reference/commands.md, from the same words as the help. */
 public final class CommandsPage {
     private static final List<String> ARGUMENTS_HEAD = List.of("Argument", "Meaning");
+    private static final List<String> EXIT_CODES_HEAD = List.of("Exit code", "Meaning");
 
-    /** Most commands have these options, so the page has them once. */
-    private final List<OptionSpec> clientOptions =
-            CommandSpec.forAnnotatedObject(new AdminClient()).options();
+    /** An option or exit code that so many commands describe in the same words is on the page only once. */
+    private static final int MIN_COMMANDS_TO_SHARE = 10;
 
+    private final List<List<String>> sharedOptions;
+    private final List<List<String>> sharedExitCodes;
     private final List<String> blocks = new ArrayList<>();
 
-    private CommandsPage() {}
+    private CommandsPage(CommandSpec flip) {
+        sharedOptions = shared(flip, CommandsPage::arguments);
+        sharedExitCodes = shared(flip, CommandsPage::exitCodes);
+    }
 
     public static String text() {
         PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
-        CommandLine flip = Commands.commandLine(new String[0], (config, id) -> 0, nowhere, nowhere);
-        return new CommandsPage().written(flip.getCommandSpec());
+        CommandSpec flip = Commands.commandLine(new String[0], (config, id) -> 0, nowhere, nowhere)
+                .getCommandSpec();
+        return new CommandsPage(flip).written(flip);
     }
 
     private String written(CommandSpec flip) {
         index(flip);
-        blocks.add("## Options to reach an agent\n");
-        blocks.add(Markdown.table(ARGUMENTS_HEAD, clientOptions.stream().map(CommandsPage::row)));
+        blocks.add("## Shared options\n");
+        blocks.add(Markdown.table(ARGUMENTS_HEAD, sharedOptions.stream()));
+        blocks.add("## Shared exit codes\n");
+        blocks.add(Markdown.table(
+                EXIT_CODES_HEAD, sharedExitCodes.stream().sorted(comparing(it -> Integer.valueOf(it.getFirst())))));
         below(flip).forEach(command -> section("##", command));
         return String.join("\n", blocks);
     }
@@ -54,34 +66,47 @@ public final class CommandsPage {
         if (below(command).findAny().isPresent()) {
             index(command);
         }
-        arguments(command);
-        if (!usage.exitCodeList().isEmpty()) {
-            blocks.add(Markdown.table(
-                    List.of("Exit code", "Meaning"),
-                    usage.exitCodeList().entrySet().stream().map(it -> List.of(it.getKey(), prose(it.getValue())))));
-        }
+        table(ARGUMENTS_HEAD, arguments(command), sharedOptions, "[Shared options](#shared-options)");
+        table(EXIT_CODES_HEAD, exitCodes(command), sharedExitCodes, "[Shared exit codes](#shared-exit-codes)");
         blocks.add(fenced(
                 "sh",
                 Stream.of(usage.footer()).map(it -> it.replaceFirst("^  ", "").replace("%%", "%"))));
         below(command).forEach(it -> section(level + "#", it));
     }
 
-    private void arguments(CommandSpec command) {
-        boolean isClient = clientOptions.stream().map(CommandsPage::row).allMatch(rows(command)::contains);
-        List<List<String>> rows = rows(command);
-        if (isClient) {
-            rows.removeAll(clientOptions.stream().map(CommandsPage::row).toList());
-            rows.add(List.of(
-                    Markdown.codes(
-                            clientOptions.stream().map(OptionSpec::shortestName).toList()),
-                    "[Which agent to ask](#options-to-reach-an-agent)."));
+    /** Adds a table of a command's own rows, and a line that only names its shared ones. */
+    private void table(List<String> head, List<List<String>> rows, List<List<String>> shared, String link) {
+        if (!shared.containsAll(rows)) {
+            blocks.add(Markdown.table(head, rows.stream().filter(it -> !shared.contains(it))));
         }
-        if (!rows.isEmpty()) {
-            blocks.add(Markdown.table(ARGUMENTS_HEAD, rows.stream()));
+        List<String> names = rows.stream()
+                .filter(shared::contains)
+                // Of "`-s, --socket SOCKET`", the first name is enough.
+                .map(it -> it.getFirst().replaceFirst("[, ].*", "`"))
+                .toList();
+        if (!names.isEmpty()) {
+            blocks.add(link + ": " + String.join(", ", names) + ".\n");
         }
     }
 
-    private static List<List<String>> rows(CommandSpec command) {
+    private static List<List<String>> shared(CommandSpec flip, Function<CommandSpec, List<List<String>>> rows) {
+        Map<List<String>, Integer> counts = new LinkedHashMap<>();
+        descendants(flip).flatMap(it -> rows.apply(it).stream()).forEach(it -> counts.merge(it, 1, Integer::sum));
+        counts.values().removeIf(it -> it < MIN_COMMANDS_TO_SHARE);
+        return List.copyOf(counts.keySet());
+    }
+
+    private static Stream<CommandSpec> descendants(CommandSpec command) {
+        return below(command).flatMap(it -> Stream.concat(Stream.of(it), descendants(it)));
+    }
+
+    private static List<List<String>> exitCodes(CommandSpec command) {
+        return command.usageMessage().exitCodeList().entrySet().stream()
+                .map(it -> List.of(it.getKey(), prose(it.getValue())))
+                .toList();
+    }
+
+    private static List<List<String>> arguments(CommandSpec command) {
         List<List<String>> rows = new ArrayList<>();
         command.positionalParameters().forEach(it -> rows.add(row(it)));
         options(command).forEach(it -> rows.add(row(it)));

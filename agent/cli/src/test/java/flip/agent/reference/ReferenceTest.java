@@ -42,7 +42,7 @@ class ReferenceTest {
 
     @Test
     void theCodesAreThoseOfTheAgent() throws IOException {
-        check("events.md", ImmutableMap.of("event codes", CodeTables.events(), "problem codes", CodeTables.problems()));
+        check("events.md", ImmutableMap.of("event codes", CodeTables.events()));
     }
 
     private static void check(String name, Map<String, String> sections) throws IOException {

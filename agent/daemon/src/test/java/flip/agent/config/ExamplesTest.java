@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -45,12 +44,6 @@ class ExamplesTest {
     @MethodSource("examples")
     void aGuideShowsEachExample(Path example) throws IOException {
         assertThat(shownFiles()).map(Named::getPayload).contains(Fixtures.text(example));
-    }
-
-    @Test
-    void thePageForOneMachineShowsTheShippedFile() {
-        assertThat(Fixtures.text(ROOT.resolve("docs/start/one-machine.md")))
-                .contains(Fixtures.text(ROOT.resolve("config/flip.json")));
     }
 
     @ParameterizedTest

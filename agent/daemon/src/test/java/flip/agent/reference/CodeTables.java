@@ -4,12 +4,10 @@ import static java.util.stream.Collectors.joining;
 
 import com.google.common.base.Ascii;
 import flip.agent.api.EventCode;
-import flip.agent.api.Remedies;
-import flip.systems.diagnosis.ProblemCode;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The tables of the codes of events and problems. */
+/** The tables of the codes of events. */
 final class CodeTables {
     private CodeTables() {}
 
@@ -17,12 +15,6 @@ final class CodeTables {
         return Stream.of(EventCode.Topic.values())
                 .map(topic -> "### " + topic.title() + "\n\n" + events(topic))
                 .collect(joining("\n"));
-    }
-
-    static String problems() {
-        return Markdown.table(
-                List.of("Code", "Severity", "Usual remedy"),
-                Stream.of(ProblemCode.values()).map(CodeTables::row));
     }
 
     private static String events(EventCode.Topic topic) {
@@ -38,12 +30,5 @@ final class CodeTables {
                 code.isDetail() ? "yes" : "no",
                 Markdown.codes(code.fields()),
                 Markdown.text(code.meaning()));
-    }
-
-    private static List<String> row(ProblemCode code) {
-        return List.of(
-                "[`" + code.label() + "`](../on-call/problems.md#" + code.label() + ")",
-                Ascii.toLowerCase(code.severity().name()),
-                Markdown.text(Remedies.of(code)));
     }
 }

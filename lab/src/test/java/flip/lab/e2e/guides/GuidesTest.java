@@ -19,8 +19,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -74,21 +72,6 @@ class GuidesTest {
 
     private final List<SystemdHost> owners = List.of(first, second);
     private final List<SystemdHost> servers = List.of(first, second, arbiter);
-
-    @Test
-    void threeAgentsOnOneMachineFailOverAndLeaveNoAddress() throws IOException {
-        String page = Files.readString(Repository.root().resolve("docs/start/one-machine.md"));
-        String commands = Pattern.compile("(?s)```sh\n(.*?)```")
-                .matcher(page)
-                .results()
-                .map(block -> block.group(1))
-                .collect(Collectors.joining());
-
-        assertThat(first.run(commands))
-                .contains("192.168.0.1 moved from flip1 to flip, because flip1 is down")
-                .endsWith("the cluster is healthy; 192.168.0.1 is on flip1");
-        assertThat(first.run("ip address")).doesNotContain("192.168.0.");
-    }
 
     @Test
     void ownScriptsKeepEachQueueOnOneServer() throws IOException {
