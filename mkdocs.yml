@@ -27,6 +27,7 @@ nav:
   - Guides:
       - Put it to use:
           - HAProxy: docs/guides/haproxy.md
+          - Keep connections: docs/guides/linger.md
           - PostgreSQL: docs/guides/postgresql.md
           - Kubernetes: docs/guides/kubernetes.md
           - A firewall pair: docs/guides/conntrackd.md
@@ -72,6 +73,7 @@ nav:
       - The election socket: docs/reference/elections.md
       - Java client: clients/java/README.md
       - Node client: clients/node/README.md
+      - Witnesses: docs/reference/witness.md
       - Drivers: docs/reference/driver.md
       - The address watch: docs/reference/watch.md
       - Plugins: docs/reference/plugins.md

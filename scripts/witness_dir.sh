@@ -1,7 +1,7 @@
 #!/bin/sh
 # Uses a directory that both servers have mounted as a storage witness.
 #
-# Its three forms are in docs/guides/witness.md, "Write your own program". /etc/flip/witness_dir.conf has:
+# Its three forms are in docs/reference/witness.md, "Write your own program". /etc/flip/witness_dir.conf has:
 #
 #   directory=/mnt/flip/share/claims
 #

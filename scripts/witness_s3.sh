@@ -1,7 +1,7 @@
 #!/bin/sh
 # Uses an S3 bucket as a storage witness.
 #
-# Its three forms are in docs/guides/witness.md, "Write your own program".
+# Its three forms are in docs/reference/witness.md, "Write your own program".
 # The service must obey `If-None-Match: *` in a PUT. This needs curl 7.75 or later. /etc/flip/witness_s3.conf has:
 #
 #   url=https://BUCKET.s3.eu-central-1.amazonaws.com

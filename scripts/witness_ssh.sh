@@ -1,7 +1,7 @@
 #!/bin/sh
 # Uses an account on any third host as a storage witness.
 #
-# Its three forms are in docs/guides/witness.md, "Write your own program".
+# Its three forms are in docs/reference/witness.md, "Write your own program".
 # The account runs lib/witness_claim.sh as a forced command. /etc/flip/witness_ssh.conf is an ssh_config:
 #
 #   HostName nas.example.com

@@ -14,7 +14,7 @@
  * <p>The first four share the mutable state of {@code LocalServer}. They stay in one package so that this state can
  * remain package-private.
  *
- * <p>The comments use these terms, which docs/reference/glossary.md explains further:
+ * <p>The comments use these terms, which docs/internals/terms.md explains further:
  *
  * <ul>
  *   <li><em>Data</em> are the addresses and jobs that servers hold, and a <em>group</em> of them moves together. The

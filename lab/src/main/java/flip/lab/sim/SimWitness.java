@@ -37,10 +37,10 @@ final class SimWitness {
     /** Longest pause between two requests to a store that docs/guides/witness.md names. */
     static final Duration MAX_PAUSE = Duration.ofSeconds(8);
 
-    /** Time after which a pair knows that its gateway no longer answers pings: two tests, by docs/guides/witness.md. */
+    /** Time after which a pair knows that its gateway ignores pings: two tests, by docs/reference/witness.md. */
     private static final Duration PING_MEMORY = Duration.ofSeconds(125);
 
-    /** Time for which a server whose pings fail waits for a peer that has served, by docs/guides/witness.md. */
+    /** Time for which a server whose pings fail waits for a peer that has served, by docs/reference/witness.md. */
     private static final Duration PEER_RETURN_TIME = Duration.ofMinutes(2);
 
     /** The first claim of a name, and whether its server was failing while a healthy one could have asked. */

@@ -125,6 +125,10 @@ class GuidesTest {
         return guide;
     }
 
+    private static void turnOnLinger(Guide haproxy) throws IOException {
+        Guide.read("linger", haproxy.hosts()).follow("Keep connections in a planned move");
+    }
+
     @Test
     void haproxyAnswersFromABalancerThatWorks() throws IOException {
         Guide guide = setUpHaproxy();
@@ -148,7 +152,7 @@ class GuidesTest {
         guide.follow("Return to web1");
         awaitBalancer("web1");
 
-        guide.follow("Keep connections in a planned move");
+        turnOnLinger(guide);
         rebootsInTurnBreakNoDownload();
 
         // One balancer loses the applications before the other one does, and nothing moves.
@@ -191,7 +195,7 @@ class GuidesTest {
     /** A client keeps its connection busy, so each stop would last for all of linger unless notify reloads HAProxy. */
     @Test
     void withLingerAPlainRebootAndARestartOfTheAgentBreakNoDownload() throws IOException {
-        setUpHaproxy().follow("Keep connections in a planned move");
+        turnOnLinger(setUpHaproxy());
         router.run("systemd-run --unit busy curl -fsS --fail-early --rate 20/s '%s/?[1-100000]'"
                 .formatted(SHARED_ADDRESS));
 

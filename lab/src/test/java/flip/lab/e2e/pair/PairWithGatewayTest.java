@@ -27,7 +27,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A pair whose witness is its gateway: the table in docs/guides/witness.md. */
+/** A pair whose witness is its gateway: the table in docs/reference/witness.md. */
 @NeedsNamespaces
 class PairWithGatewayTest {
     private static final List<String> PAIR = List.of("web1", "web2");

@@ -98,7 +98,7 @@ final class KernelCheck {
                             TABLE,
                             found
                                     + ". With linger it tracks every connection of this host, and drops new ones when it is full",
-                            "set net.netfilter.nf_conntrack_max to %d, as docs/guides/haproxy.md shows"
+                            "set net.netfilter.nf_conntrack_max to %d, as docs/guides/linger.md shows"
                                     .formatted(4 * Math.max(size, MIN_TABLE_SIZE)));
         });
     }

@@ -59,7 +59,7 @@ final class StoreCheck {
                         .map(reason -> Finding.fail(
                                 CHECK,
                                 "cannot write and read back a handoff record: " + reason,
-                                "the witness program must support `get` and `put`: see docs/guides/witness.md")))
+                                "the witness program must support `get` and `put`: see docs/reference/witness.md")))
                 .or(() -> trial.race()
                         .map(reason -> Finding.fail(
                                 CHECK,
