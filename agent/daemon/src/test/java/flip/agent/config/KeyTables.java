@@ -20,6 +20,30 @@ import java.util.stream.Stream;
 public final class KeyTables {
     private static final String DEFAULT = " Default: ";
 
+    /** The page lists these settings of one server, of a system and of an address at its end. */
+    private static final Set<String> RARE = Set.of(
+            "$schema",
+            "keys",
+            "plugins_dir",
+            "bind",
+            "elections.socket",
+            "admin.socket",
+            "conflict",
+            "failure_timeout",
+            "handover_timeout",
+            "parallel",
+            "ping_check",
+            "rules",
+            "label",
+            "scope",
+            "mac",
+            "noprefixroute",
+            "source",
+            "announce");
+
+    /** The tables leave out these keys and values, which the page's section "Second spellings" names. */
+    private static final Set<String> SECOND_SPELLINGS = Set.of("system", "sharded", "replicated");
+
     private final JsonObject root = JsonParser.parseString(Fixtures.text(Path.of(
                     System.getProperty("flip.repository", "../.."),
                     "agent/daemon/src/main/resources/flip-configuration.schema.json")))
@@ -37,21 +61,26 @@ public final class KeyTables {
 
     /** The sections of configuration.md, by name. */
     public ImmutableMap<String, String> ofFile() {
-        return ImmutableMap.of(
-                "values", values(),
-                "keys of one server",
-                        table(within(ConfigKeys.OWN).filter(it -> !it.name().matches("(log|admin\\.http)\\..*"))),
-                "keys of log", table(below("log.")),
-                "keys of the cluster", table(within(ConfigKeys.SHARED)),
-                "keys of a server", table(keys("", definition("server"))),
-                "keys of a system", table(keys("", definition("system"))),
-                "keys of a health check", table(keys("", definition("health_check"))),
-                "keys of a datum", table(keys("", definition("datum"))),
-                "keys of an address",
-                        Markdown.table(
-                                List.of("setting", "what it does", "default"),
-                                keys("", definition("config"))
-                                        .map(it -> List.of(Markdown.code(it.name()), meaning(it), defaultValue(it)))));
+        List<Key> own = within(ConfigKeys.OWN)
+                .filter(it -> !it.name().matches("(log|admin\\.http)\\..*"))
+                .toList();
+        Stream<Key> server = keys("", definition("server")).filter(it -> !SECOND_SPELLINGS.contains(it.name()));
+        List<Key> system = keys("", definition("system")).toList();
+        List<Key> address = keys("", definition("config")).toList();
+        return ImmutableMap.<String, String>builder()
+                .put("values", values())
+                .put("keys of one server", table(common(own)))
+                .put("rare keys of one server", table(rare(own)))
+                .put("keys of log", table(below("log.")))
+                .put("keys of the cluster", table(within(ConfigKeys.SHARED)))
+                .put("keys of a server", table(server))
+                .put("keys of a system", table(common(system)))
+                .put("rare keys of a system", table(rare(system)))
+                .put("keys of a health check", table(keys("", definition("health_check"))))
+                .put("keys of a datum", table(keys("", definition("datum"))))
+                .put("keys of an address", tableWithoutValues(common(address)))
+                .put("rare keys of an address", tableWithoutValues(rare(address)))
+                .buildOrThrow();
     }
 
     public String ofHttp() {
@@ -70,6 +99,20 @@ public final class KeyTables {
         return Markdown.table(
                 List.of("setting", "what it does", "value", "default"),
                 keys.map(it -> List.of(Markdown.code(it.name()), meaning(it), value(it.schema()), defaultValue(it))));
+    }
+
+    private static String tableWithoutValues(Stream<Key> keys) {
+        return Markdown.table(
+                List.of("setting", "what it does", "default"),
+                keys.map(it -> List.of(Markdown.code(it.name()), meaning(it), defaultValue(it))));
+    }
+
+    private static Stream<Key> common(List<Key> keys) {
+        return keys.stream().filter(it -> !RARE.contains(it.name()));
+    }
+
+    private static Stream<Key> rare(List<Key> keys) {
+        return keys.stream().filter(it -> RARE.contains(it.name()));
     }
 
     private Stream<Key> within(Set<String> topKeys) {
@@ -134,8 +177,10 @@ public final class KeyTables {
             return schema.has("minimum") ? value + ", at least " + text(schema, "minimum") + " ms" : value;
         }
         if (schema.has("enum")) {
-            return Markdown.codes(
-                    list(schema, "enum").map(JsonElement::getAsString).toList());
+            return Markdown.codes(list(schema, "enum")
+                    .map(JsonElement::getAsString)
+                    .filter(it -> !SECOND_SPELLINGS.contains(it))
+                    .toList());
         }
         if (alternatives(schema).findAny().isPresent()) {
             return alternatives(schema).map(this::value).collect(joining("; or "));
