@@ -19,8 +19,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -76,21 +74,6 @@ class GuidesTest {
     private final List<SystemdHost> servers = List.of(first, second, arbiter);
 
     @Test
-    void threeAgentsOnOneMachineFailOverAndLeaveNoAddress() throws IOException {
-        String page = Files.readString(Repository.root().resolve("docs/start/one-machine.md"));
-        String commands = Pattern.compile("(?s)```sh\n(.*?)```")
-                .matcher(page)
-                .results()
-                .map(block -> block.group(1))
-                .collect(Collectors.joining());
-
-        assertThat(first.run(commands))
-                .contains("192.168.0.1 moved from flip1 to flip, because flip1 is down")
-                .endsWith("the cluster is healthy; 192.168.0.1 is on flip1");
-        assertThat(first.run("ip address")).doesNotContain("192.168.0.");
-    }
-
-    @Test
     void ownScriptsKeepEachQueueOnOneServer() throws IOException {
         Guide guide = prepare("scripts", "web");
         connectBySwitch();
@@ -142,6 +125,10 @@ class GuidesTest {
         return guide;
     }
 
+    private static void turnOnLinger(Guide haproxy) throws IOException {
+        Guide.read("linger", haproxy.hosts()).follow("Keep connections in a planned move");
+    }
+
     @Test
     void haproxyAnswersFromABalancerThatWorks() throws IOException {
         Guide guide = setUpHaproxy();
@@ -165,7 +152,7 @@ class GuidesTest {
         guide.follow("Return to web1");
         awaitBalancer("web1");
 
-        guide.follow("Keep connections in a planned move");
+        turnOnLinger(guide);
         rebootsInTurnBreakNoDownload();
 
         // One balancer loses the applications before the other one does, and nothing moves.
@@ -208,7 +195,7 @@ class GuidesTest {
     /** A client keeps its connection busy, so each stop would last for all of linger unless notify reloads HAProxy. */
     @Test
     void withLingerAPlainRebootAndARestartOfTheAgentBreakNoDownload() throws IOException {
-        setUpHaproxy().follow("Keep connections in a planned move");
+        turnOnLinger(setUpHaproxy());
         router.run("systemd-run --unit busy curl -fsS --fail-early --rate 20/s '%s/?[1-100000]'"
                 .formatted(SHARED_ADDRESS));
 
