@@ -131,8 +131,7 @@ final class DriverAdapter implements NodeAdapter {
         if (event instanceof Event.DriverEnded ended) {
             drivers.acknowledgeExit(ended.driver());
         }
-        // Ends of runs and losses are skipped, because thousands may come in a row.
-        if (!suspensions.isEmpty() && !(event instanceof Event.RunEnded || event instanceof Event.Lost)) {
+        if (!suspensions.isEmpty()) {
             List.copyOf(suspensions.keySet()).forEach(this::checkSuspension);
         }
         renew();

@@ -51,8 +51,8 @@ public final class Watch {
     /** The time from a change to the next check. */
     private static final Duration CHECK_DELAY = Duration.ofMillis(100);
 
-    /** A check looks at each address, and must not compete with a takeover of thousands. */
-    private static final Duration CHECK_DELAY_PER_ADDRESS = Duration.ofNanos(200_000);
+    /** A check looks at each address, and must not compete with a takeover of thousands. So many delay it by 1 ms. */
+    private static final int ADDRESSES_PER_MILLISECOND = 5;
 
     /** The shortest time between two lines {@code addresses}. */
     private static final Duration ADDRESS_REPORT_PERIOD = Duration.ofSeconds(1);
@@ -359,7 +359,7 @@ public final class Watch {
     }
 
     private void checkSoon(Moment now) {
-        checkBy(now.plus(CHECK_DELAY).plus(Duration.ofNanos(CHECK_DELAY_PER_ADDRESS.toNanos() * held.size())));
+        checkBy(now.plus(CHECK_DELAY.plusMillis(held.size() / ADDRESSES_PER_MILLISECOND)));
     }
 
     private void checkBy(Moment deadline) {
