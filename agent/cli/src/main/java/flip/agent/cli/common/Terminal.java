@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The terminal on the standard output, and text that fits it. */
 public final class Terminal {
@@ -51,8 +53,14 @@ public final class Terminal {
         return plain.codePointCount(0, plain.length());
     }
 
-    /** Breaks a text between words into lines that fit. All but the first are indented. */
+    /** Breaks a text between words into lines that fit. All but the first are indented. Line breaks are kept. */
     public static String wrapped(String text, int columns) {
+        return Stream.of(text.split("\n", -1))
+                .map(line -> wrappedLine(line, columns))
+                .collect(Collectors.joining("\n"));
+    }
+
+    private static String wrappedLine(String text, int columns) {
         if (width(text) <= columns) {
             return text;
         }

@@ -68,6 +68,14 @@ class TableTest {
         assertThat(table.lines(textColors, 80)).hasSize(3);
     }
 
+    /** {@code flip why} wraps all its lines, including the rows that a narrow table has wrapped already. */
+    @Test
+    void aTextThatIsWrappedAlreadyStaysAsItIs() {
+        String once = Terminal.wrapped("  TO  loadbalancer-2 (1), loadbalancer-3 (1), loadbalancer-4 (2)", 45);
+
+        assertThat(Terminal.wrapped(once, 45)).isEqualTo(once);
+    }
+
     @Test
     void sentencesAreBrokenBetweenWords() {
         assertThat(Terminal.wrapped("  no quorum: 1 of 3 voters reached", 20))
