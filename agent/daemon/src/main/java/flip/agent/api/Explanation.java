@@ -169,7 +169,7 @@ public record Explanation(
         private String obstacle(ServerId server) {
             Optional<Order> drain = group.blockingOrder(server);
             if (drain.isPresent() && group.isDisabled()) {
-                return "not to hold it while it is disabled";
+                return "ruled out by `flip disable`";
             }
             if (drain.isPresent()) {
                 return drain.get().predicate(List.of(spec)) + ConfigReport.circumstances(drain.get());

@@ -242,6 +242,9 @@ class OrdersTest {
                 .hasMessageContaining("first run `flip enable`");
         assertThat(cluster.commandExecutor.explain("", "1").wouldMove())
                 .containsExactly("nowhere until you run `flip enable`");
+        assertThat(cluster.commandExecutor.explain("", "1").servers())
+                .extracting(Explanation.Candidate::obstacle)
+                .contains("ruled out by `flip disable`");
         assertThat(cluster.order(DRAIN).complete()).isTrue();
 
         CommandResponse back = cluster.order("'command': 'enable', 'datum': '1'");
