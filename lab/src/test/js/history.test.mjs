@@ -1,4 +1,4 @@
-// Tests of the page's time line. PageHistoryTest runs them beside a copy of the page's modules.
+// Tests of the page's time line. PageModulesTest runs them beside a copy of the page's modules.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";

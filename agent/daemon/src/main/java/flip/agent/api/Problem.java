@@ -26,6 +26,9 @@ public record Problem(ProblemCode code, Severity severity, String message, Strin
     /** Field of a problem that the {@link #SAME_FOR} of another one covers, so that people need not read it. */
     public static final String REPEATED = "repeated";
 
+    /** Field of a placeholder, with the number of the problems of its code that the list has no room for. */
+    public static final String OMITTED = "omitted";
+
     public Problem {
         fields = Collections.unmodifiableMap(new TreeMap<>(fields));
     }

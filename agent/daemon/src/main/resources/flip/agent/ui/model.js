@@ -58,6 +58,13 @@ export function causesOf(problems) {
   return causes;
 }
 
+/** Returns the effects to name, and the number of the others, including those that the agent has only counted. */
+export function abridge(effects, max) {
+  const named = effects.filter(({ fields }) => !fields.omitted).slice(0, max);
+  const total = effects.reduce((sum, { fields }) => sum + Number(fields.omitted ?? 1), 0);
+  return { named, more: total - named.length };
+}
+
 /** Returns the noun for a resource. The page calls everything but an address a job. */
 export const nounOf = (resource) => (resource === "address" ? resource : "job");
 

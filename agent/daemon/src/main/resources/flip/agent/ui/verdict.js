@@ -2,7 +2,7 @@
 
 import { html } from "./lib.js";
 import { capitalize, clock, count, number, plural } from "./format.js";
-import { byResource, causesOf } from "./model.js";
+import { abridge, byResource, causesOf } from "./model.js";
 import { OrderButton } from "./orders.js";
 import { Icon, Prose, Section, usePage, usePaging } from "./widgets.js";
 
@@ -100,14 +100,15 @@ export function Problems() {
 
 function Problem({ tone, severity, code, message, remedy, fields, effects = [] }) {
   const failback = { command: "failback", system: fields.system };
+  const { named, more } = abridge(effects, MAX_EFFECTS);
   return html`
     <li>
       <${Icon} tone=${tone} />
       <div>
         <p><span class="unseen">${severity}: </span><b><${Prose} text=${message} /></b></p>
         ${fields.same_for && html`<p>The same applies to ${fields.same_for}</p>`}
-        ${effects.slice(0, MAX_EFFECTS).map((it) => html`<p>So <${Prose} text=${it.message} /></p>`)}
-        ${effects.length > MAX_EFFECTS && html`<p>And ${count(effects.length - MAX_EFFECTS, "more consequence")}</p>`}
+        ${named.map((it) => html`<p>So <${Prose} text=${it.message} /></p>`)}
+        ${more > 0 && html`<p>And ${count(more, "more consequence")}</p>`}
         <p class="muted"><${Prose} text=${remedy} /></p>
       </div>
       ${ENDED_BY_FAILBACK.includes(code) && !fields.moved && html`<${OrderButton} command=${failback} />`}

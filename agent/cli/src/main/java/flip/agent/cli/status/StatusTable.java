@@ -142,7 +142,8 @@ public final class StatusTable {
         for (int at = 0; at < problems.size(); at++) {
             Problem problem = problems.get(at);
             if (problem.isEffect()) {
-                lines.add(Terminal.labeled("    so ", problem.message(), columns));
+                String label = problem.fields().containsKey(Problem.OMITTED) ? "    " : "    so ";
+                lines.add(Terminal.labeled(label, problem.message(), columns));
             } else {
                 lines.add(color.apply(Terminal.wrapped("  " + problem.message(), columns)));
                 Optional.ofNullable(problem.fields().get(Problem.SAME_FOR))

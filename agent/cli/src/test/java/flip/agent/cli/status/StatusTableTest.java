@@ -52,6 +52,20 @@ class StatusTableTest {
     }
 
     @Test
+    void theCountOfFurtherEffectsHasNoSoBeforeIt() {
+        JsonObject json =
+                JsonParser.parseString(Reports.of(Health.DEGRADED).toJson()).getAsJsonObject();
+        JsonArray problems = json.getAsJsonArray("problems");
+        JsonObject rest = problems.get(0).getAsJsonObject().deepCopy();
+        rest.addProperty("message", "and 42 more of this kind");
+        rest.add("fields", JsonParser.parseString("{effect_of: server_down, omitted: '42'}"));
+        problems.add(rest);
+
+        assertThat(new StatusTable(new TextColors(false), 80).lines(StatusReport.fromJson(json.toString())))
+                .contains("    and 42 more of this kind");
+    }
+
+    @Test
     void aLargeClusterShowsCountsAndOnlyTheDataWithAProblem() {
         JsonObject json =
                 JsonParser.parseString(Reports.of(Health.DEGRADED).toJson()).getAsJsonObject();

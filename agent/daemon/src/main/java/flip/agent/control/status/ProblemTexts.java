@@ -93,7 +93,7 @@ final class ProblemTexts {
         }
         if (finding.detail() instanceof Detail.Omitted omitted) {
             return Problem.of(finding.code(), RepeatedProblems.omitted(omitted.count()))
-                    .with("omitted", omitted.count());
+                    .with(Problem.OMITTED, omitted.count());
         }
         Problem problem = finding.detail() instanceof Detail.Ordered ordered
                 ? ofOrder(finding.code(), ordered.order())
