@@ -47,7 +47,7 @@ class WhyIncidentTest {
         String story = run("why");
         assertThat(story)
                 .startsWith("Cause: a1 and a2 went down.\nAffected: 4 addresses and 2 jobs.\nDowntime: up to ")
-                .contains("in the longest of " + journal().size() + " failovers.")
+                .contains(" s for the slowest of them.")
                 .containsPattern("jobs +2 +a1, a2 +b1 \\(1\\), b2 \\(1\\)")
                 .containsPattern("pool +4 +a1, a2 +b1 \\(2\\), b2 \\(2\\)")
                 .containsSubsequence("The slowest move:\nFailover ", " was last heard", "b1 acquired it")
@@ -100,7 +100,7 @@ class WhyIncidentTest {
         failovers.set(0, ApiJson.read(unmeasured, Failover.class));
 
         assertThat(run("why", failovers))
-                .containsIgnoringWhitespaces("could not measure 1 of the " + failovers.size() + " failovers");
+                .containsIgnoringWhitespaces("unknown, because this server could not measure it for 1 job");
     }
 
     @Test

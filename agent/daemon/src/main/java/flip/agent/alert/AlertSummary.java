@@ -5,6 +5,7 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Streams;
 import flip.agent.api.Assessment;
 import flip.agent.api.Failover;
+import flip.agent.api.IncidentReport;
 import flip.membership.protocol.Moment;
 import flip.systems.catalog.DatumName;
 import flip.systems.diagnosis.Alert;
@@ -127,7 +128,8 @@ final class AlertSummary {
                     + (ended.size() > 1 ? " (" + failover.gapText() + ")" : ""));
         }
         if (omitted > 0) {
-            sentences.add("These are the last of " + ended.size() + " failovers, which `flip events` lists");
+            sentences.add("`flip events` also lists the earlier moves of "
+                    + IncidentReport.of(ended.subList(0, omitted)).affected());
         }
         Streams.findLast(ended.stream().filter(this::hasKeptConnections))
                 .ifPresent(it -> sentences.add("%s was back within seconds, so the open %s of %s were kept"

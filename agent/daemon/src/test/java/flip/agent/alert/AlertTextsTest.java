@@ -407,6 +407,19 @@ class AlertTextsTest {
     }
 
     @Test
+    void aMailThatLeavesMovesOutCountsAddressesAndNotBatches() {
+        pass(60);
+        for (int at = 1; at <= 7; at++) {
+            record("ip", List.of("10.0.0." + at, "10.0.1." + at), "web1", "server_down", 1600, true);
+        }
+        pass(4, DOWN);
+
+        assertThat(summary())
+                .contains("14 addresses failed over", "`flip events` also lists the earlier moves of 4 addresses.")
+                .doesNotContain("7 failovers");
+    }
+
+    @Test
     void theMailAfterTheLongestWaitCountsWhatHasNotArrived() {
         pass(60);
         record("ip", List.of("10.0.0.50", "10.0.0.51"), "web1", "server_down", 1600, true);

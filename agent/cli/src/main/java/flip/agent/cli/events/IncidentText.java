@@ -2,6 +2,7 @@ package flip.agent.cli.events;
 
 import com.google.common.collect.Multiset;
 import com.google.common.collect.TreeMultiset;
+import flip.agent.api.Failover;
 import flip.agent.api.IncidentReport;
 import flip.agent.cli.common.Table;
 import flip.agent.cli.common.TextColors;
@@ -28,14 +29,13 @@ record IncidentText(IncidentReport incident) {
         if (waiting > 0) {
             return "still going on for " + waiting + " of them";
         }
-        int moves = incident.failovers().size();
-        long unmeasured =
-                incident.failovers().stream().filter(it -> it.gapMs() == null).count();
+        List<Failover> unmeasured =
+                incident.failovers().stream().filter(it -> it.gapMs() == null).toList();
         return incident.slowest()
                 .downtimeText()
-                .map(it -> it + " in the longest of " + moves + " failovers")
-                .orElse("unknown, because this server could not measure " + unmeasured + " of the " + moves
-                        + " failovers");
+                .map(it -> it + " for the slowest of them")
+                .orElseGet(() -> "unknown, because this server could not measure it for "
+                        + IncidentReport.of(unmeasured).affected());
     }
 
     private Table table() {
