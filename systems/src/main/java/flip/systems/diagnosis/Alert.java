@@ -14,7 +14,7 @@ import java.util.Optional;
  *     all-clear
  * @param failovers ids of the unplanned moves to this server that no alert has reported yet, oldest first
  * @param mayBeOlder whether the trouble was there when this agent first looked, so that it may have begun earlier
- * @param unhealthyAt last moment at which there was an error
+ * @param endedAt last moment at which there was an error, apart from the short waits of later moves
  */
 public record Alert(
         News news,
@@ -25,7 +25,7 @@ public record Alert(
         ImmutableList<Long> failovers,
         Incident incident,
         boolean mayBeOlder,
-        Moment unhealthyAt) {
+        Moment endedAt) {
     /** What an alert says about the errors. */
     public enum News {
         /** They have not changed since the last alert, so this one only reports failovers. */

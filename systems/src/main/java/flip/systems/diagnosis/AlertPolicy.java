@@ -272,7 +272,7 @@ public final class AlertPolicy {
                 ImmutableList.copyOf(untold),
                 incident,
                 mayBeOlder,
-                tracker.unhealthyAt());
+                tracker.endedAt());
     }
 
     private Level level(News news, Diagnosis diagnosis) {

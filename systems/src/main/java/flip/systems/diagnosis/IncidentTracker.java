@@ -118,6 +118,9 @@ final class IncidentTracker {
     /** Last moment at which there was an error. */
     private Moment unhealthyAt;
 
+    /** The same, without the short waits of planned moves that came after the repair. */
+    private Moment endedAt;
+
     private final RangeSet<Moment> outages = TreeRangeSet.create();
     private final RangeSet<Moment> withoutQuorum = TreeRangeSet.create();
     private Moment checkedAt;
@@ -130,6 +133,7 @@ final class IncidentTracker {
         present = earlier;
         lasting.addAll(earlier);
         unhealthyAt = now;
+        endedAt = now;
     }
 
     /** Takes the diagnosis of this moment, and returns the errors that count, by their {@link ProblemId#forAlerts}. */
@@ -177,8 +181,8 @@ final class IncidentTracker {
         withoutQuorum.clear();
     }
 
-    Moment unhealthyAt() {
-        return unhealthyAt;
+    Moment endedAt() {
+        return endedAt;
     }
 
     /** Returns whether such an error is present but has not lasted, so that it may well end by itself. */
@@ -235,6 +239,12 @@ final class IncidentTracker {
             }
         }
         unhealthyAt = hasErrors() ? now : unhealthyAt;
+        // Each move of a drain or a failback shows as NOT_HELD for a moment, which would make the fault look longer.
+        boolean isOnlyMoving =
+                present.stream().allMatch(it -> it.code() == ProblemCode.NOT_HELD && !lasting.contains(it));
+        if (hasErrors() && (!isOnlyMoving || endedAt.equals(checkedAt))) {
+            endedAt = now;
+        }
     }
 
     private void noteOutage(Moment now, Diagnosis diagnosis) {

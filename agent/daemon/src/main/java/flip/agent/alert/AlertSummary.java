@@ -153,8 +153,8 @@ final class AlertSummary {
         if (!isAllClear) {
             return AlertSubject.headline(alert, state).isPresent() ? "since " + begin : begin;
         }
-        return alert.unhealthyAt().isAfter(incident.begin().plus(AlertPolicy.CHECK_PERIOD))
-                ? "from " + begin + " to " + timeOfDay(alert.unhealthyAt())
+        return alert.endedAt().isAfter(incident.begin().plus(AlertPolicy.CHECK_PERIOD))
+                ? "from " + begin + " to " + timeOfDay(alert.endedAt())
                 : begin;
     }
 

@@ -111,6 +111,19 @@ class AlertTextsTest {
     }
 
     @Test
+    void aDrainAfterTheRepairIsNotTheEndOfTheIncident() {
+        Finding moving = Finding.of(ProblemCode.NOT_HELD, new ServerId("web2")).about(JOB);
+        pass(60);
+        pass(40, DOWN);
+        pass(4, moving);
+        pass(20);
+        pass(2, moving);
+        pass(40);
+
+        assertThat(summary()).contains(" to 2027-01-05 04:01:44 CET");
+    }
+
+    @Test
     void aLaterFaultIsNotBlamedForAnEarlierFailover() {
         Finding second = Finding.of(ProblemCode.WITNESS_UNREACHED);
         pass(60);
