@@ -277,7 +277,7 @@ public final class AlertPolicy {
                 ImmutableList.copyOf(untold),
                 incident,
                 mayBeOlder,
-                tracker.unhealthyAt());
+                tracker.endedAt());
     }
 
     /**

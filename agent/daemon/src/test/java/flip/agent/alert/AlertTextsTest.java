@@ -111,6 +111,19 @@ class AlertTextsTest {
     }
 
     @Test
+    void aDrainAfterTheRepairIsNotTheEndOfTheIncident() {
+        Finding moving = Finding.of(ProblemCode.NOT_HELD, new ServerId("web2")).about(JOB);
+        pass(60);
+        pass(40, DOWN);
+        pass(4, moving);
+        pass(20);
+        pass(2, moving);
+        pass(40);
+
+        assertThat(summary()).contains(" to 2027-01-05 04:01:44 CET");
+    }
+
+    @Test
     void aLaterFaultIsNotBlamedForAnEarlierFailover() {
         Finding second = Finding.of(ProblemCode.WITNESS_UNREACHED);
         pass(60);
@@ -404,6 +417,19 @@ class AlertTextsTest {
                 .extracting(Mail::subject)
                 .containsExactly(
                         "flip on web2: 2 addresses and 3 jobs failed over, because web1 went down; all are served");
+    }
+
+    @Test
+    void aMailThatLeavesMovesOutCountsAddressesAndNotBatches() {
+        pass(60);
+        for (int at = 1; at <= 7; at++) {
+            record("ip", List.of("10.0.0." + at, "10.0.1." + at), "web1", "server_down", 1600, true);
+        }
+        pass(4, DOWN);
+
+        assertThat(summary())
+                .contains("14 addresses failed over", "`flip events` also lists the earlier moves of 4 addresses.")
+                .doesNotContain("7 failovers");
     }
 
     @Test
