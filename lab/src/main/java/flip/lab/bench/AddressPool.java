@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableMultiset;
 import com.google.common.collect.Multiset;
 import flip.lab.e2e.Host;
 import flip.lab.e2e.Laboratory;
+import flip.systems.catalog.ClusterSpec;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -17,7 +18,7 @@ import java.util.stream.IntStream;
  * So it asks a sample, and the kernel's notifications show when the other addresses have arrived.
  */
 final class AddressPool implements AutoCloseable {
-    static final int MAX_ADDRESSES = 10_000;
+    static final int MAX_ADDRESSES = ClusterSpec.MAX_DATA;
     static final int SAMPLE_SIZE = 18;
 
     private static final String NETWORK = "192.168.0.0/16";

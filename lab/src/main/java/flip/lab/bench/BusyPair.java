@@ -27,7 +27,14 @@ final class BusyPair {
                         flip.agents().folder().resolve("busy.log"));
             }
             pool.timeStart(flip::startAll);
-            new InterfaceTimes(pool, flip, pool.servers().getFirst(), (_, _) -> {}).timeDrain();
+            try {
+                new InterfaceTimes(pool, flip, pool.servers().getFirst(), (_, _) -> {}).timeDrain();
+            } catch (IllegalStateException e) {
+                // A command fails if the quorum is lost while it waits, and that loss is counted below.
+                if (!String.valueOf(e.getMessage()).contains("quorum")) {
+                    throw e;
+                }
+            }
             List<String> losses = pool.servers().stream()
                     .flatMap(it -> flip.agents().agent(it).lines(LOSS).stream())
                     .toList();

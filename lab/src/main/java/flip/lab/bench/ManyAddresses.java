@@ -55,7 +55,7 @@ public final class ManyAddresses implements Callable<Integer> {
     @Option(names = "--servers", paramLabel = "N", split = ",", description = "From 2 to 10. Default: 2,6.")
     private List<Integer> serverCounts = List.of(2, 6);
 
-    @Option(names = "--addresses", paramLabel = "N", split = ",", description = "Up to 10000. Default: 2,500,5000.")
+    @Option(names = "--addresses", paramLabel = "N", split = ",", description = "Up to 5000. Default: 2,500,5000.")
     private List<Integer> addressCounts = List.of(2, 500, 5000);
 
     @Option(names = "--runs", paramLabel = "N", description = "Runs of each size. Default: 3.")
@@ -149,7 +149,8 @@ public final class ManyAddresses implements Callable<Integer> {
     }
 
     private void measureChanges(Size size) {
-        try (AddressPool pool = new AddressPool(size.servers(), size.addresses());
+        int addresses = Math.min(size.addresses(), AddressPool.MAX_ADDRESSES - 2); // Two more are added.
+        try (AddressPool pool = new AddressPool(size.servers(), addresses);
                 PoolAgents flip = new PoolAgents(pool, Repository.root(), false)) {
             InterfaceTimes times =
                     new InterfaceTimes(pool, flip, pool.servers().get(0), (measure, time) -> add(measure, size, time));

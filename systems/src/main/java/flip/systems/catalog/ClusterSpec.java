@@ -31,7 +31,7 @@ public record ClusterSpec(
      * Most addresses and jobs of all systems together. It limits only growth, so this record accepts more: a cluster
      * that an earlier version has let grow further must keep running.
      */
-    public static final int MAX_DATA = 10_000;
+    public static final int MAX_DATA = 5000;
 
     /** Makes the cluster spec of a file in which all servers have the same share. */
     public ClusterSpec(ClusterConfig configuration, ImmutableSortedMap<String, SystemSpec> systems) {

@@ -696,7 +696,7 @@ class KeepalivedImportTest {
         %s                       | a b c d            | 13000  | at most 50,000 words
         %s                       | a {                | 32     | at most 32 levels
         virtual_ipaddress { %s } | 192.0.2.7          | 120000 | at most 50,000 words
-        virtual_ipaddress { %s } | 192.0.2.7          | 10000  | at most 10,000 addresses
+        virtual_ipaddress { %s } | 192.0.2.7          | 5000   | at most 5,000 addresses
         virtual_rules { %s }     | table 7            | 1001   | at most 1,000 routes and rules
         track_interface { %s }   | eth1               | 101    | at most 100 tracked scripts
         } %s                     | vrrp_instance a {} | 1000   | at most 1,000 instances
@@ -724,14 +724,14 @@ class KeepalivedImportTest {
 
     @Test
     void aFileAtTheLimitsIsImported() throws IOException {
-        String addresses = IntStream.range(1, 10_000)
+        String addresses = IntStream.range(1, 5000)
                 .mapToObj(it -> "10.0.%d.%d\n".formatted(it / 200, 1 + it % 200))
                 .collect(Collectors.joining());
 
         Result result = run(
                 base("virtual_ipaddress {", addresses, "}", "a {".repeat(31), "}".repeat(31)) + "\n".repeat(100_000));
 
-        assertThat(result.json()).contains("192.0.2.50/24,10.0.0.2,", "10.0.49.200]");
+        assertThat(result.json()).contains("192.0.2.50/24,10.0.0.2,", "10.0.24.200]");
     }
 
     @Test
