@@ -6,10 +6,10 @@ import flip.lab.e2e.Repository;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.EnumMap;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Stream;
 
 /** Command {@code bin/bench service}: how soon a systemd service answers again after its server has crashed. */
@@ -38,31 +38,63 @@ public final class Service {
         exit codes: 0 all measured, 1 something failed, 2 wrong usage or no means to measure
         """;
 
+    /** Causes a fault in one of so many runs, counted from 1, and returns how long the client had no answer. */
+    interface Fault {
+        Duration silence(ServiceCluster cluster, int run, int runs);
+    }
+
+    /** A row of the table. Each of its runs has a cluster of its own. */
+    record Row(String measure, ServiceContender contender, Fault fault) {
+        static Row ofCrash(String measure, ServiceContender contender) {
+            return new Row(measure, contender, contender::silenceOfCrash);
+        }
+    }
+
     private final Path folder = Repository.newScratch("service");
     private final Path deb = buildPackage(folder);
     private final SamplesTable table = new SamplesTable(
             "flip / keepalived",
             Map.of(
                     ServiceContender.FLIP.title(), ServiceContender.KEEPALIVED.title(),
-                    ServiceContender.FLIP_PAIR.title(), ServiceContender.KEEPALIVED.title()));
+                    ServiceContender.FLIP_PAIR.title(), ServiceContender.KEEPALIVED.title(),
+                    ServiceContender.FLIP_HAPROXY.title(), ServiceContender.KEEPALIVED_HAPROXY.title()));
 
     private Service() {}
 
     public static void main(String[] words) throws IOException {
+        int runs = readRuns(words, USAGE, "corosync", "pacemakerd");
+        // Pacemaker takes longest to form its cluster, so it starts first.
+        List<Row> rows = Stream.of(
+                        ServiceContender.PACEMAKER,
+                        ServiceContender.KEEPALIVED,
+                        ServiceContender.FLIP_PAIR,
+                        ServiceContender.FLIP)
+                .map(contender -> Row.ofCrash(MEASURE, contender))
+                .toList();
+        Scale.write("service", ABOUT, measure(rows, runs));
+        System.exit(0);
+    }
+
+    /** Returns the number of runs, or exits if the command line is wrong or a program is missing. */
+    static int readRuns(String[] words, String usage, String... furtherPrograms) {
         boolean equipped = Hosts.whyNot().isEmpty()
-                && Stream.of("systemctl", "dbus-daemon", "nginx", "sshd", "keepalived", "corosync", "pacemakerd")
-                        .allMatch(Command::exists);
+                && Stream.of("systemctl", "dbus-daemon", "nginx", "sshd", "keepalived")
+                        .allMatch(Command::exists)
+                && Stream.of(furtherPrograms).allMatch(Command::exists);
         if (!equipped || !String.join(" ", words).matches("([1-9]\\d?)?")) {
-            System.err.print(USAGE);
+            System.err.print(usage);
             System.exit(List.of(words).contains("--help") ? 0 : 2);
         }
-        int runs = words.length == 0 ? RUNS : Integer.parseInt(words[0]);
+        return words.length == 0 ? RUNS : Integer.parseInt(words[0]);
+    }
+
+    /** Returns the table as Markdown. */
+    static String measure(List<Row> rows, int runs) throws IOException {
         Service bench = new Service();
         for (int run = 1; run <= runs; run++) {
-            bench.measure(run, runs);
+            bench.measureOnce(rows, run, runs);
         }
-        Scale.write("service", ABOUT, bench.table.markdown());
-        System.exit(0);
+        return bench.table.markdown();
     }
 
     private static Path buildPackage(Path folder) {
@@ -78,26 +110,27 @@ public final class Service {
     /**
      * The contenders start together, and are measured one by one, so that the load of the machine affects them alike.
      */
-    private void measure(int run, int runs) throws IOException {
-        Map<ServiceContender, ServiceCluster> clusters = new EnumMap<>(ServiceContender.class);
+    private void measureOnce(List<Row> rows, int run, int runs) throws IOException {
+        Deque<ServiceCluster> clusters = new ArrayDeque<>();
         try {
-            for (ServiceContender contender : ServiceContender.values()) {
+            for (Row row : rows) {
                 ServiceCluster cluster = new ServiceCluster();
-                clusters.put(contender, cluster);
+                clusters.add(cluster);
                 cluster.boot(deb);
-                contender.start(cluster.systems(), folder.resolve("archives"));
+                row.contender().start(cluster.systems(), folder.resolve("archives"));
             }
-            clusters.values().forEach(ServiceCluster::awaitOwner);
+            clusters.forEach(ServiceCluster::awaitOwner);
             BenchFixture.letPass(SETTLE_TIME);
-            for (ServiceContender contender : ServiceContender.values()) {
-                try (ServiceCluster cluster = Objects.requireNonNull(clusters.remove(contender))) {
-                    Duration silence = contender.silenceOfCrash(cluster, run, runs);
-                    table.add(Samples.millis(MEASURE, contender.title(), silence.toNanos()));
-                    System.err.printf("service %d/%d %s: %d ms%n", run, runs, contender.title(), silence.toMillis());
+            for (Row row : rows) {
+                try (ServiceCluster cluster = clusters.remove()) {
+                    Duration silence = row.fault().silence(cluster, run, runs);
+                    String title = row.contender().title();
+                    table.add(Samples.millis(row.measure(), title, silence.toNanos()));
+                    System.err.printf("%d/%d %s, %s: %d ms%n", run, runs, row.measure(), title, silence.toMillis());
                 }
             }
         } finally {
-            clusters.values().forEach(ServiceCluster::close);
+            clusters.forEach(ServiceCluster::close);
         }
     }
 }

@@ -87,6 +87,24 @@ final class ServiceCluster implements AutoCloseable {
         return silence.join();
     }
 
+    /**
+     * Kills a unit of the owner, and returns the time from its last answer to the first answer of another host.
+     *
+     * @param delay time from a health check of the owner to the kill
+     */
+    Duration silenceOfKill(String unit, Duration delay) {
+        Answer first = awaitAnswer();
+        SystemdContainer owner = systems.get(NAMES.indexOf(first.host()));
+        CompletableFuture<Duration> silence = CompletableFuture.supplyAsync(() -> silenceAfter(first));
+        // Nothing but the health check uses the loopback interface.
+        owner.run("""
+                loopback() { grep lo: /proc/net/dev; }
+                before=$(loopback)
+                while [ "$(loopback)" = "$before" ]; do sleep 0.005; done
+                sleep %de-3; systemctl kill --signal KILL %s""".formatted(delay.toMillis(), unit));
+        return silence.join();
+    }
+
     private Duration silenceAfter(Answer first) {
         Answer last = first;
         while (true) {

@@ -11,13 +11,32 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 
-/** The ways to keep an address and {@code app.service} on one host of a {@link ServiceCluster}. */
+/** The ways to keep an address on one host of a {@link ServiceCluster}, with {@code app.service} or before HAProxy. */
 enum ServiceContender {
-    // Pacemaker takes longest to form its cluster, so it starts first.
     PACEMAKER("Pacemaker without fencing", 5405, Duration.ofSeconds(1)),
     KEEPALIVED("keepalived with a notify script", 0, Duration.ofSeconds(1)),
     FLIP_PAIR("flip, a pair with a witness", ClusterFile.PORT, Duration.ofMillis(250)),
-    FLIP("flip, three servers", ClusterFile.PORT, Duration.ofMillis(250));
+    FLIP("flip, three servers", ClusterFile.PORT, Duration.ofMillis(250)),
+    KEEPALIVED_HAPROXY("keepalived with a track script", 0, Duration.ofSeconds(1)),
+    FLIP_HAPROXY("flip, the README's pair", ClusterFile.PORT, Duration.ofMillis(250));
+
+    private static final String HEALTH_URL = "http://127.0.0.1:8404/health";
+
+    private static final String HAPROXY_FILE = """
+            defaults
+                mode http
+                timeout client 5s
+            frontend web
+                bind :80
+                http-request return status 200 content-type text/plain lf-string %[hostname]
+            frontend health
+                bind 127.0.0.1:8404
+                monitor-uri /health""";
+
+    /** The README's command without its email, because the hosts have no mail server. */
+    private static final String FLIP_INIT =
+            "flip init web1=%1$s1 web2=%1$s2 --witness ssh --address %2$s --interface eth0 --check %3$s"
+                    .formatted(Hosts.NET, Contender.ADDRESS, HEALTH_URL);
 
     private static final String FLIP_FILE = """
             {
@@ -38,6 +57,7 @@ enum ServiceContender {
               vrrp_version 3
               script_user root
             }
+            %s
             vrrp_instance app {
               interface eth0
               virtual_router_id 51
@@ -45,9 +65,21 @@ enum ServiceContender {
               virtual_ipaddress {
                 %s/32
               }
-              notify_master "/usr/bin/systemctl start app.service"
-              notify_backup "/usr/bin/systemctl stop app.service"
+              %s
             }""";
+
+    private static final String NOTIFY_SCRIPTS = """
+            notify_master "/usr/bin/systemctl start app.service"
+            notify_backup "/usr/bin/systemctl stop app.service"
+            """;
+
+    /** It has the {@code interval} and {@code fall} that flip has by default. */
+    private static final String HEALTH_SCRIPT = """
+            vrrp_script health {
+              script "/usr/bin/curl -fs %s"
+              interval 1
+              fall 3
+            }""".formatted(HEALTH_URL);
 
     private static final String COROSYNC_FILE = """
             totem {
@@ -106,8 +138,16 @@ enum ServiceContender {
 
     /** Crashes the owner in the middle of one of so many equal parts of a heartbeat's period, counted from 1. */
     Duration silenceOfCrash(ServiceCluster cluster, int run, int runs) {
-        return cluster.silenceOfCrash(
-                heartbeatPort, period.multipliedBy(2L * run - 1).dividedBy(2L * runs));
+        return cluster.silenceOfCrash(heartbeatPort, phase(period, run, runs));
+    }
+
+    /** Kills the owner's HAProxy. The runs are spread in the same way over the second between two health checks. */
+    static Duration silenceOfDeadProxy(ServiceCluster cluster, int run, int runs) {
+        return cluster.silenceOfKill("haproxy", phase(Duration.ofSeconds(1), run, runs));
+    }
+
+    private static Duration phase(Duration period, int run, int runs) {
+        return period.multipliedBy(2L * run - 1).dividedBy(2L * runs);
     }
 
     /**
@@ -126,9 +166,16 @@ enum ServiceContender {
                 String witness = "\"witness\": {\"program\": \"witness_ssh\"}, \"ping_timeout\": 1500,";
                 startFlip(hosts.subList(0, 2), flipFile(witness, ""), archives);
             }
-            case KEEPALIVED -> {
-                startKeepalived(hosts.get(0), 150);
-                startKeepalived(hosts.get(1), 100);
+            case FLIP_HAPROXY -> {
+                startHaproxy(hosts);
+                hosts.getFirst().run(FLIP_INIT);
+                prepareWitness(hosts);
+                startFlip(hosts.subList(0, 2), hosts.getFirst().run("cat /etc/flip/flip.json"), archives);
+            }
+            case KEEPALIVED -> startKeepalived(hosts, "", NOTIFY_SCRIPTS);
+            case KEEPALIVED_HAPROXY -> {
+                startHaproxy(hosts);
+                startKeepalived(hosts, HEALTH_SCRIPT, "track_script {\nhealth\n}");
             }
             case PACEMAKER -> startPacemaker(hosts);
         }
@@ -169,9 +216,20 @@ enum ServiceContender {
         Command.run("cp", "-aT", first.outside("/etc/flip"), hosts.get(1).outside("/etc/flip"));
     }
 
-    private static void startKeepalived(SystemdContainer host, int priority) {
-        host.write("/run/keepalived.conf", KEEPALIVED_FILE.formatted(priority, Contender.ADDRESS));
-        host.run("systemd-run keepalived --dont-fork --no-syslog --vrrp --use-file /run/keepalived.conf");
+    private static void startHaproxy(List<SystemdContainer> hosts) {
+        for (SystemdContainer host : hosts.subList(0, 2)) {
+            host.write("/run/haproxy.cfg", HAPROXY_FILE);
+            host.run("systemd-run --unit haproxy haproxy -f /run/haproxy.cfg");
+        }
+    }
+
+    private static void startKeepalived(List<SystemdContainer> hosts, String scripts, String settings) {
+        for (SystemdContainer host : hosts.subList(0, 2)) {
+            int priority = host.equals(hosts.getFirst()) ? 150 : 100;
+            host.write(
+                    "/run/keepalived.conf", KEEPALIVED_FILE.formatted(scripts, priority, Contender.ADDRESS, settings));
+            host.run("systemd-run keepalived --dont-fork --no-syslog --vrrp --use-file /run/keepalived.conf");
+        }
     }
 
     private static void startPacemaker(List<SystemdContainer> hosts) {
