@@ -18,9 +18,7 @@ import flip.systems.placement.Move;
 import flip.systems.status.AddressPings;
 import flip.systems.status.NodeStatus;
 import flip.systems.status.TakeoverWait;
-import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -51,7 +49,12 @@ public record Observations(
 
     public static Observations of(NodeStatus status, Timing timing, List<AddressPings.Silence> silences) {
         ImmutableSortedSet<ServerId> silent = ImmutableSortedSet.copyOf(Sets.union(
-                unheardNonVoters(status, timing),
+                NodeStatus.unheardNonVoters(
+                        status.self(),
+                        status.view(),
+                        status.servers(),
+                        status.reachedVoters() >= status.quorum(),
+                        timing),
                 Maps.filterValues(status.servers(), NodeStatus.ServerStatus::suspected)
                         .keySet()));
         ImmutableMap.Builder<DatumName, ImmutableList<ServerId>> holders = ImmutableMap.builder();
@@ -62,13 +65,9 @@ public record Observations(
                 boolean isMissing = isMissing(status.view(), name, groupName, group);
                 Optional<TakeoverWait> wait =
                         group.holders().containsAll(group.owners()) ? Optional.empty() : TakeoverWait.of(system, group);
-                // In a pause, the status still lists a former owner that has died before its release.
-                ImmutableList<ServerId> living = group.holders().stream()
-                        .filter(it -> !silent.contains(it))
-                        .collect(ImmutableList.toImmutableList());
                 for (String id : group.data().keySet()) {
                     wait.ifPresent(it -> waits.put(new DatumName(name, id), it));
-                    holders.put(new DatumName(name, id), living);
+                    holders.put(new DatumName(name, id), group.holders());
                     if (isMissing) {
                         missing.add(new DatumName(name, id));
                     }
@@ -91,28 +90,6 @@ public record Observations(
                         .collect(ImmutableSetMultimap.toImmutableSetMultimap(
                                 AddressPings.Silence::datum, AddressPings.Silence::owner)),
                 waits.buildKeepingLast());
-    }
-
-    /**
-     * Returns the other servers without a vote that must be taken for dead. A server without a vote never suspects
-     * them, because it leaves that to the voters, and so would go on believing their last header. Without a quorum it
-     * cannot ask the view either, and only notices that they have missed their turn to answer.
-     */
-    private static ImmutableSet<ServerId> unheardNonVoters(NodeStatus status, Timing timing) {
-        if (status.view().voters().contains(status.self())) {
-            return ImmutableSet.of();
-        }
-        Map<ServerId, NodeStatus.ServerStatus> others = Maps.filterEntries(
-                status.servers(), it -> !it.getValue().voter() && !it.getKey().equals(status.self()));
-        if (status.reachedVoters() >= status.quorum() || timing.pingPerInterval() == 0) {
-            return ImmutableSet.copyOf(
-                    Maps.filterValues(others, it -> !it.isUp()).keySet());
-        }
-        Duration limit = timing.gossipInterval()
-                .multipliedBy(Math.ceilDiv(others.size(), timing.pingPerInterval()))
-                .plus(timing.pingTimeout());
-        return ImmutableSet.copyOf(Maps.filterValues(others, it -> it.silent().compareTo(limit) > 0)
-                .keySet());
     }
 
     private static ImmutableSetMultimap<DatumName, ServerId> unreleased(NodeStatus status) {

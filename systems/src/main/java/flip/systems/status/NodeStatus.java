@@ -10,6 +10,7 @@ import flip.membership.protocol.Header;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.Timing;
 import flip.membership.protocol.View;
 import flip.membership.witness.WitnessStatus;
 import flip.systems.catalog.DatumName;
@@ -88,6 +89,29 @@ public record NodeStatus(
                 .filter(it -> votes || it.getValue().voter() || it.getValue().reached())
                 .map(Map.Entry::getKey)
                 .collect(ImmutableList.toImmutableList());
+    }
+
+    /**
+     * Returns the other servers without a vote that must be taken for dead. A server without a vote never suspects
+     * them, because it leaves that to the voters, and so would go on believing their last header. Without a quorum it
+     * cannot ask the view either, and only notices that they have missed their turn to answer.
+     */
+    public static ImmutableSet<ServerId> unheardNonVoters(
+            ServerId self, View view, Map<ServerId, ServerStatus> servers, boolean hasQuorum, Timing timing) {
+        if (view.voters().contains(self)) {
+            return ImmutableSet.of();
+        }
+        Map<ServerId, ServerStatus> others = Maps.filterEntries(
+                servers, it -> !it.getValue().voter() && !it.getKey().equals(self));
+        if (hasQuorum || timing.pingPerInterval() == 0) {
+            return ImmutableSet.copyOf(
+                    Maps.filterValues(others, it -> !it.isUp()).keySet());
+        }
+        Duration limit = timing.gossipInterval()
+                .multipliedBy(Math.ceilDiv(others.size(), timing.pingPerInterval()))
+                .plus(timing.pingTimeout());
+        return ImmutableSet.copyOf(Maps.filterValues(others, it -> it.silent().compareTo(limit) > 0)
+                .keySet());
     }
 
     /** Returns whether a server is stopping and still finishes its connections. */

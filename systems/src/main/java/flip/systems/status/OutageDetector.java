@@ -38,6 +38,7 @@ final class OutageDetector {
     private final boolean hasQuorum;
     private final OwnerReports owners;
     private final Map<ServerId, ServerStatus> servers;
+    private final Set<ServerId> unheard;
 
     /** Groups that each server still releases. */
     private final Map<ServerId, ReleaseProgress> releases = new TreeMap<>();
@@ -57,6 +58,7 @@ final class OutageDetector {
         this.hasQuorum = hasQuorum;
         this.owners = owners;
         this.servers = servers;
+        unheard = NodeStatus.unheardNonVoters(self, plan.view(), servers, hasQuorum, plan.timing());
         snapshot.holdings().forEach(it -> here.put(it.datum().name(), ReconcilerSnapshot.status(it, plan)));
         members.forEach((id, member) -> {
             if (plan.view().isUp(id)
@@ -151,8 +153,12 @@ final class OutageDetector {
             }
         }
         if (snapshot.paused()) {
-            holders.addAll(releasing(placed));
+            // A former owner serves until the pause ends. If it dies, only a quorum can take it out of the view.
+            releasing(placed).stream()
+                    .filter(it -> it.equals(self) || owners.isCredible(it))
+                    .forEach(holders::add);
         }
+        holders.removeAll(unheard);
         return ImmutableList.copyOf(holders);
     }
 

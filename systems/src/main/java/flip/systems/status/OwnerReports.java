@@ -127,6 +127,12 @@ public final class OwnerReports {
                 .map(all::get);
     }
 
+    /** Returns whether the latest header of a server still tells what that server does. */
+    boolean isCredible(ServerId server) {
+        Owner owner = owners.get(server);
+        return owner != null && isCredible(server, owner.header());
+    }
+
     /** Returns whether an owner acts on a view that gives it the group. */
     boolean isAware(ServerId server, PlacedGroup placed) {
         Owner owner = owners.get(server);
