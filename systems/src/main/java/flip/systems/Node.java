@@ -657,7 +657,8 @@ public final class Node {
         return names.stream()
                 .filter(it -> {
                     List<ServerId> owners = plan().owners(it);
-                    return !owners.isEmpty() && isHeld(it, owners, reports);
+                    long since = reconciler.desiredState().history().configuredSince(it);
+                    return !owners.isEmpty() && isHeld(it, owners, reports) && haveOthersApplied(it, since, reports);
                 })
                 .collect(ImmutableSet.toImmutableSet());
     }
@@ -669,6 +670,11 @@ public final class Node {
                 .filter(it -> !it.to().isEmpty())
                 .allMatch(
                         it -> it.isReflectedIn(plan().owners(it.datum())) && isHeld(it.datum(), it.gainers(), reports));
+    }
+
+    private boolean haveOthersApplied(DatumName name, long epoch, OwnerReports reports) {
+        PlacedGroup placed = plan().find(name).orElseThrow();
+        return placed.owners().stream().allMatch(it -> it.equals(self) || reports.hasApplied(it, placed, epoch));
     }
 
     private boolean isHeld(DatumName name, List<ServerId> owners, OwnerReports reports) {

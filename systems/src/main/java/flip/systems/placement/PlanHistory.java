@@ -39,6 +39,8 @@ public final class PlanHistory {
     private long first;
 
     private long latest;
+    private long revision;
+    private long revisedIn;
     private ImmutableLongArray ownedSince = ImmutableLongArray.of();
 
     /** Adds a plan. What was known of another cluster is dropped. */
@@ -51,6 +53,10 @@ public final class PlanHistory {
             first = plan.epoch();
         }
         latest = plan.epoch();
+        if (first == latest || plan.view().configVersion().version() != revision) {
+            revision = plan.view().configVersion().version();
+            revisedIn = latest;
+        }
         Map<DataGroupName, List<Datum>> formerJobGroups = jobGroups;
         jobGroups = jobGroups(plan);
         if (!jobGroups.entrySet().containsAll(formerJobGroups.entrySet())) {
@@ -145,6 +151,17 @@ public final class PlanHistory {
     /** For each group of the latest plan, the epoch in which it got its owners, or that of the oldest known plan. */
     public ImmutableLongArray ownedSince() {
         return ownedSince;
+    }
+
+    /** Returns the epoch since which the configuration of the latest plan is known to be in force. */
+    public long revisedIn() {
+        return revisedIn;
+    }
+
+    /** Returns an epoch since which the datum is known to be in every plan. It may have been added earlier. */
+    public long configuredSince(DatumName name) {
+        TreeMap<Long, ImmutableList<ServerId>> changes = owners.get(name);
+        return changes == null || changes.isEmpty() ? latest : Math.max(first, changes.firstKey());
     }
 
     /** Owners of the datum before the present ones; empty when they are not known. */

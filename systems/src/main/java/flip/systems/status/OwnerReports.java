@@ -28,6 +28,10 @@ import java.util.stream.Stream;
  * only after {@link Reconciler#OUTAGE_GRACE}. So an owner confirms its groups by lacking nothing, or by leaving them
  * out of that list although it has known of them for long enough. The second way needs a memory of earlier headers,
  * which each instance takes over from the one before. Instances are immutable, and making one costs nothing per group.
+ *
+ * <p>A group also counts as held while its owner goes on without a newly added datum that has failed, or with former
+ * settings. The header then has {@link Header.Flag#OUTDATED_SETTINGS}, but does not say for which group, so
+ * {@link #hasApplied} relies on the last confirmation from a time without that flag.
  */
 public final class OwnerReports {
     /** What is known of one group on one of its owners. */
@@ -68,9 +72,33 @@ public final class OwnerReports {
         }
     }
 
+    /**
+     * How far a server has followed the changes of the configuration.
+     *
+     * @param outdatedAt the moment of its latest header with {@link Header.Flag#OUTDATED_SETTINGS}
+     * @param confirmation its latest one that includes all data of the groups, with the settings of that time
+     */
+    private record Applied(Moment outdatedAt, Optional<Confirmation> confirmation) {
+        static final Applied NOTHING = new Applied(Moment.NEVER, Optional.empty());
+
+        Applied next(Owner owner, long revisedIn) {
+            if (owner.header().flags().contains(Header.Flag.OUTDATED_SETTINGS)) {
+                return new Applied(owner.header().statedAfter(), confirmation);
+            }
+            // The flag is also absent while a job restarts, and while a new revision gives a failed datum another try.
+            // The server then lacks data, and its confirmation is one from before, which must not count.
+            return new Applied(
+                    outdatedAt,
+                    owner.confirmation()
+                            .filter(it -> it.epoch() >= revisedIn && it.at().isAfter(outdatedAt))
+                            .or(() -> confirmation));
+        }
+    }
+
     private final Plan plan;
     private final ImmutableLongArray ownedSince;
     private final Map<ServerId, Owner> owners = new TreeMap<>();
+    private final Map<ServerId, Applied> applied = new TreeMap<>();
     private final Moment readAt;
 
     /** Starts without any knowledge. The plan is the latest one of the history. */
@@ -89,8 +117,10 @@ public final class OwnerReports {
             Owner known = before != null && isSameCluster && isUninterrupted(before.header(), member)
                     ? before
                     : new Owner(member);
-            next.owners.put(
-                    id, next.isCredible(id, member) ? next.read(member, known, history.first()) : new Owner(member));
+            Owner owner = next.isCredible(id, member) ? next.read(member, known, history.first()) : new Owner(member);
+            next.owners.put(id, owner);
+            Applied earlier = isSameCluster ? applied.getOrDefault(id, Applied.NOTHING) : Applied.NOTHING;
+            next.applied.put(id, earlier.next(owner, history.revisedIn()));
         });
         return next;
     }
@@ -114,6 +144,19 @@ public final class OwnerReports {
             return Answer.MISSING;
         }
         return owner.confirmation().filter(it -> covers(it, placed)).isPresent() ? Answer.HELD : Answer.UNKNOWN;
+    }
+
+    /**
+     * Returns whether an owner of a group has carried out the changes of its data and settings up to that epoch. The
+     * answer {@link Answer#HELD} does not imply that.
+     */
+    public boolean hasApplied(ServerId server, PlacedGroup placed, long epoch) {
+        return applied.getOrDefault(server, Applied.NOTHING)
+                .confirmation()
+                .filter(it -> it.epoch() >= epoch
+                        && isWhole(it.except())
+                        && !it.except().indexes().contains(plan.indexOf(placed)))
+                .isPresent();
     }
 
     /** Returns the few groups for which the answer is {@link Answer#MISSING}. */
