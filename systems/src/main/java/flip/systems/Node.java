@@ -458,7 +458,7 @@ public final class Node {
             }
         }
 
-        membership.outdatedSettings(reconciler.rollbacks().isAnyOutdated());
+        membership.outdatedSettings(reconciler.isAnyOutdated());
         membership.dataMissing(reconciler.isDataMissing(), reconciler.overdueGroups(now));
         updateLastWill(now, world);
         endWaitIfDue(now);
@@ -670,6 +670,17 @@ public final class Node {
                 .filter(it -> !it.to().isEmpty())
                 .allMatch(
                         it -> it.isReflectedIn(plan().owners(it.datum())) && isHeld(it.datum(), it.gainers(), reports));
+    }
+
+    /** Returns whether these moves have arrived, and the owners hold their data with the settings in force. */
+    public boolean hasArrivedAsConfigured(List<Move> moves) {
+        OwnerReports reports = ownerReports();
+        long revisedIn = reconciler.desiredState().history().revisedIn();
+        return hasArrived(moves)
+                && !reconciler.isAnyOutdated()
+                && moves.stream()
+                        .filter(it -> !it.gainers().isEmpty())
+                        .allMatch(it -> haveOthersApplied(it.datum(), revisedIn, reports));
     }
 
     private boolean haveOthersApplied(DatumName name, long epoch, OwnerReports reports) {

@@ -639,6 +639,11 @@ public final class Reconciler {
         return acquirer.isAnyMissing();
     }
 
+    /** Returns whether any datum or job here has yet to follow a change of the configuration. */
+    public boolean isAnyOutdated() {
+        return rollbacks.isAnyOutdated() || releaser.isAnyJobOutdated();
+    }
+
     /** Groups that this server has lacked for longer than a handover takes, the oldest first. */
     public Stream<PlacedGroup> overdue(Moment now) {
         return acquirer.missingFor(now, OUTAGE_GRACE);

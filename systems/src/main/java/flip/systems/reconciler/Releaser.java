@@ -17,6 +17,7 @@ import flip.systems.catalog.Verb;
 import flip.systems.placement.PlacedGroup;
 import flip.systems.placement.Plan;
 import flip.systems.placement.Reassignment;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +60,9 @@ final class Releaser {
      */
     private final Set<DatumName> suspended = new LinkedHashSet<>();
 
+    /** Jobs that ran with former settings at the last full check. This spares each event a search of all holdings. */
+    private final List<Holding> outdatedJobs = new ArrayList<>();
+
     Releaser(
             ServerId self,
             DesiredState desiredState,
@@ -88,7 +92,11 @@ final class Releaser {
         if (!desiredState.isPlanMissing()) {
             successors.begin();
         }
+        outdatedJobs.clear();
         for (Holding holding : holdings.all()) {
+            if (isOutdatedJob(holding)) {
+                outdatedJobs.add(holding);
+            }
             if (holding.isAliveOrStarting()
                     && (all
                             || (mustRelease(holding, snapshot, leased)
@@ -136,6 +144,18 @@ final class Releaser {
     /** Moment at which {@link #release} is due again. */
     Moment wakeAt(Moment now) {
         return successors.wakeAt().isAfter(now) ? successors.wakeAt() : Moment.FOREVER;
+    }
+
+    /** Returns whether a job has yet to be stopped for new settings. {@link Rollbacks} knows only the other steps. */
+    boolean isAnyJobOutdated() {
+        return outdatedJobs.stream().anyMatch(this::isOutdatedJob);
+    }
+
+    private boolean isOutdatedJob(Holding holding) {
+        return holding.step() == Step.JOB
+                && holding.isAliveOrStarting()
+                && desiredState.isAssignedHere(holding.name())
+                && isOutdated(holding);
     }
 
     private boolean isOutdated(Holding holding) {

@@ -63,8 +63,9 @@ public interface ClusterAccess {
      * Waits until a question has an answer. It is asked at once, and after each snapshot of the node. A status then
      * shows what the question has seen.
      *
-     * @param question runs on the calling thread. It may use {@link #lastAgreed}, {@link #hasArrived} and
-     *     {@link #behind}. Other calls force a snapshot, and so would end each wait at once
+     * @param question runs on the calling thread. It may use {@link #lastAgreed}, {@link #hasArrived},
+     *     {@link #hasArrivedAsConfigured} and {@link #behind}. Other calls force a snapshot, and so would end each wait
+     *     at once
      * @return empty after the timeout
      */
     <T> Optional<T> await(Supplier<Optional<T>> question, Duration timeout);
@@ -92,6 +93,9 @@ public interface ClusterAccess {
 
     /** Returns whether all these data are held where they were to go. */
     boolean hasArrived(List<Move> moves);
+
+    /** Like {@link #hasArrived}, but the data must also be held with the settings in force. */
+    boolean hasArrivedAsConfigured(List<Move> moves);
 
     /** Servers that are up, and have not confirmed the view of that epoch. This reads the latest snapshot. */
     List<ServerId> behind(long epoch);

@@ -175,6 +175,11 @@ public final class NodeGateway implements ClusterAccess {
     }
 
     @Override
+    public boolean hasArrivedAsConfigured(List<Move> moves) {
+        return ask(running -> running.loop().node().hasArrivedAsConfigured(moves));
+    }
+
+    @Override
     public List<ServerId> behind(long epoch) {
         return running().snapshot().status().get().behind(epoch);
     }

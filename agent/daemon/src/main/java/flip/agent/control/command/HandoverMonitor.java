@@ -193,14 +193,26 @@ final class HandoverMonitor {
      * @param before view in which the command began. Data that had failed by then may never arrive, and do not count
      */
     Optional<String> awaitAll(View before, Duration acquireTimeout, Consumer<String> progress) {
-        Duration timeout = baseTimeout.plus(acquireTimeout);
-        progress.accept("waiting up to %d s for earlier moves".formatted(timeout.toSeconds()));
-        Predicate<Agreed> haveArrived = now -> cluster.hasArrived(Move.ofAll(now.clusterSpec(), now.view()).stream()
-                .filter(it -> !Handover.hasFailedSomewhere(it, now.clusterSpec(), before))
-                .toList());
-        return awaitAgreed(haveArrived, timeout)
+        return awaitAll(cluster::hasArrived, before, acquireTimeout, progress)
                 ? Optional.empty()
                 : Optional.of("some addresses or jobs have not reached their new servers yet");
+    }
+
+    /** Like {@link #awaitAll}, but also waits for data that restart in place because their settings have changed. */
+    Optional<String> awaitAllAsConfigured(View before, Duration acquireTimeout, Consumer<String> progress) {
+        return awaitAll(cluster::hasArrivedAsConfigured, before, acquireTimeout, progress)
+                ? Optional.empty()
+                : Optional.of("some addresses or jobs have not reached their new servers or restarted yet");
+    }
+
+    private boolean awaitAll(
+            Predicate<List<Move>> arrival, View before, Duration acquireTimeout, Consumer<String> progress) {
+        Duration timeout = baseTimeout.plus(acquireTimeout);
+        progress.accept("waiting up to %d s for earlier moves".formatted(timeout.toSeconds()));
+        Predicate<Agreed> haveArrived = now -> arrival.test(Move.ofAll(now.clusterSpec(), now.view()).stream()
+                .filter(it -> !Handover.hasFailedSomewhere(it, now.clusterSpec(), before))
+                .toList());
+        return awaitAgreed(haveArrived, timeout);
     }
 
     /**

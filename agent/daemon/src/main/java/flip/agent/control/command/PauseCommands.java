@@ -34,13 +34,13 @@ final class PauseCommands {
                     .undoneBy(flip("pause"));
         }
 
-        /** Waits for all data, because changes during the pause have planned moves that begin only now. */
+        /** Waits for all data, because changes during the pause have planned moves and restarts that begin only now. */
         @Override
         public Optional<String> await(Rollout rollout) {
             Duration extra = Handover.longestRun(rollout.handover().document());
             return rollout.awaitOwners(true, extra)
                     .or(rollout::awaitLeaders)
-                    .or(() -> monitor.awaitAll(rollout.before().view(), extra, rollout.progress()))
+                    .or(() -> monitor.awaitAllAsConfigured(rollout.before().view(), extra, rollout.progress()))
                     .map(Rollout::seeStatus);
         }
     }

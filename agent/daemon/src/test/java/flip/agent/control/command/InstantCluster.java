@@ -49,6 +49,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.awaitility.Awaitility;
@@ -103,6 +104,9 @@ final class InstantCluster implements ClusterAccess {
 
     /** Answers whether moves are complete. */
     volatile Predicate<List<Move>> arrival = moves -> true;
+
+    /** Whether the data have the settings in force. */
+    volatile BooleanSupplier hasRestarted = () -> true;
 
     /** Answers which servers have not acted on the agreement. */
     volatile Supplier<List<ServerId>> behind = List::of;
@@ -258,6 +262,11 @@ final class InstantCluster implements ClusterAccess {
     @Override
     public boolean hasArrived(List<Move> moves) {
         return arrival.test(moves);
+    }
+
+    @Override
+    public boolean hasArrivedAsConfigured(List<Move> moves) {
+        return hasArrived(moves) && hasRestarted.getAsBoolean();
     }
 
     @Override

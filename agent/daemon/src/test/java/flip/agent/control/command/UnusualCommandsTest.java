@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -127,6 +128,18 @@ class UnusualCommandsTest {
         assertThat(answer.outcome()).isEqualTo(CommandResponse.UNCHANGED);
         assertThat(answer.complete()).isFalse();
         assertThat(answer.message()).contains("b may still be using the previous configuration");
+    }
+
+    @Test
+    void aResumeWaitsForRestartsWithNewSettings() {
+        cluster.order("'command': 'pause'");
+        AtomicInteger questions = new AtomicInteger();
+        cluster.hasRestarted = () -> questions.incrementAndGet() > 1;
+
+        CommandResponse answer = cluster.order("'command': 'resume'");
+
+        assertThat(answer.complete()).isTrue();
+        assertThat(questions).hasValue(2);
     }
 
     @Test
