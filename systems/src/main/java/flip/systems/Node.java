@@ -668,8 +668,15 @@ public final class Node {
         OwnerReports reports = ownerReports();
         return moves.stream()
                 .filter(it -> !it.to().isEmpty())
-                .allMatch(
-                        it -> it.isReflectedIn(plan().owners(it.datum())) && isHeld(it.datum(), it.gainers(), reports));
+                .allMatch(it -> it.isReflectedIn(plan().owners(it.datum()))
+                        && isHeld(it.datum(), it.gainers(), reports)
+                        && !mayBeLeftOut(it, reports));
+    }
+
+    /** A group goes on without a new datum that has failed, so it is not enough that the group is held. */
+    private boolean mayBeLeftOut(Move move, OwnerReports reports) {
+        long since = reconciler.desiredState().history().configuredSince(move.datum());
+        return move.from().isEmpty() && !haveOthersApplied(move.datum(), since, reports);
     }
 
     /** Returns whether these moves have arrived, and the owners hold their data with the settings in force. */
