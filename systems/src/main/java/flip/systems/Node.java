@@ -458,7 +458,7 @@ public final class Node {
             }
         }
 
-        membership.outdatedSettings(reconciler.rollbacks().isAnyOutdated());
+        membership.outdatedSettings(reconciler.isAnyOutdated());
         membership.dataMissing(reconciler.isDataMissing(), reconciler.overdueGroups(now));
         updateLastWill(now, world);
         endWaitIfDue(now);
@@ -657,7 +657,8 @@ public final class Node {
         return names.stream()
                 .filter(it -> {
                     List<ServerId> owners = plan().owners(it);
-                    return !owners.isEmpty() && isHeld(it, owners, reports);
+                    long since = reconciler.desiredState().history().configuredSince(it);
+                    return !owners.isEmpty() && isHeld(it, owners, reports) && haveOthersApplied(it, since, reports);
                 })
                 .collect(ImmutableSet.toImmutableSet());
     }
@@ -667,8 +668,31 @@ public final class Node {
         OwnerReports reports = ownerReports();
         return moves.stream()
                 .filter(it -> !it.to().isEmpty())
-                .allMatch(
-                        it -> it.isReflectedIn(plan().owners(it.datum())) && isHeld(it.datum(), it.gainers(), reports));
+                .allMatch(it -> it.isReflectedIn(plan().owners(it.datum()))
+                        && isHeld(it.datum(), it.gainers(), reports)
+                        && !mayBeLeftOut(it, reports));
+    }
+
+    /** A group goes on without a new datum that has failed, so it is not enough that the group is held. */
+    private boolean mayBeLeftOut(Move move, OwnerReports reports) {
+        long since = reconciler.desiredState().history().configuredSince(move.datum());
+        return move.from().isEmpty() && !haveOthersApplied(move.datum(), since, reports);
+    }
+
+    /** Returns whether these moves have arrived, and the owners hold their data with the settings in force. */
+    public boolean hasArrivedAsConfigured(List<Move> moves) {
+        OwnerReports reports = ownerReports();
+        long revisedIn = reconciler.desiredState().history().revisedIn();
+        return hasArrived(moves)
+                && !reconciler.isAnyOutdated()
+                && moves.stream()
+                        .filter(it -> !it.gainers().isEmpty())
+                        .allMatch(it -> haveOthersApplied(it.datum(), revisedIn, reports));
+    }
+
+    private boolean haveOthersApplied(DatumName name, long epoch, OwnerReports reports) {
+        PlacedGroup placed = plan().find(name).orElseThrow();
+        return placed.owners().stream().allMatch(it -> it.equals(self) || reports.hasApplied(it, placed, epoch));
     }
 
     private boolean isHeld(DatumName name, List<ServerId> owners, OwnerReports reports) {
