@@ -136,6 +136,16 @@ final class DowntimeMeter {
         downtime = Optional.of(new Downtime(timeline.gap(), canBeBounded()));
     }
 
+    /**
+     * Returns the figure that the new owner sends. Its own may be a mere estimate, because it seldom hears the former
+     * owner. But a server that has missed a view has another former owner in mind, and takes the figure for a bound.
+     */
+    Duration gapToReport(Plan plan) {
+        return watchesFormerOwner(self, plan)
+                ? timeline.gap()
+                : timeline.at(Stage.ACQUIRED).since(earliestStart());
+    }
+
     MoveCause cause() {
         return cause;
     }

@@ -7,6 +7,7 @@ import flip.membership.protocol.RateLimit;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.catalog.DataGroupName;
+import flip.systems.placement.MoveCause;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,10 +68,14 @@ final class DowntimeReports {
         ends.removeIf(it -> it.report().system().equals(system) && servers.contains(it.from()));
     }
 
-    /** Returns the moments at which a server says that it last served a system. */
-    List<Moment> lastServed(ServerId server, String system) {
+    /**
+     * Returns the moments at which a server says that it last served a system. A report of "just now" belongs to a
+     * planned move, perhaps of another group, and does not tell when a health check last passed.
+     */
+    List<Moment> lastServed(ServerId server, String system, MoveCause cause) {
         return starts.stream()
                 .filter(it -> it.from().equals(server) && it.report().system().equals(system))
+                .filter(it -> !cause.isFailure() || !it.report().ago().isZero())
                 .map(it -> it.at().minus(it.report().ago()))
                 .toList();
     }

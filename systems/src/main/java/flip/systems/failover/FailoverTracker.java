@@ -225,7 +225,7 @@ public final class FailoverTracker {
         if (history.isLeased() && !node.leaseUntil().isAfter(now)) {
             leaseLoss = Optional.of(new LeaseLoss(Moment.earlier(now, history.leaseUntil()), plan));
         }
-        history.update(now, node.leaseUntil(), node.reachesQuorum());
+        history.update(now, node.leaseUntil(), node.reachesQuorum(), node.isUp());
         if (history.isLeased()) {
             leaseLoss.filter(it -> it.at().isAfter(history.absentAt())).ifPresent(it -> openOutages(now, it));
             leaseLoss = Optional.empty();

@@ -30,20 +30,18 @@ final class LocalHistory {
     private Period stall = new Period(Moment.NEVER, Moment.NEVER);
 
     /** Takes the lease and the quorum as they are after a step. */
-    void update(Moment now, Moment until, boolean reachesQuorum) {
+    void update(Moment now, Moment until, boolean reachesQuorum, boolean isUp) {
         leased = until.isAfter(now);
         if (!leased) {
             unleasedAt = now;
         }
-        // Exactly half of the voters can still grant leases, so a lease does not prove a quorum. And an agent that
-        // starts without a quorum has no lease to lose.
-        if (leased || leaseUntil.equals(Moment.NEVER)) {
-            if (reachesQuorum) {
-                quorumLostAt.ifPresent(start -> withoutQuorum.add(new Period(start, now)));
-                quorumLostAt = Optional.empty();
-            } else {
-                quorumLost(now);
-            }
+        // Exactly half of the voters can still grant leases, so a lease does not prove a quorum. And an agent that has
+        // just started, or that does not count as up, has no lease to lose or to regain.
+        if (!reachesQuorum) {
+            quorumLost(now);
+        } else if (leased || !isUp || leaseUntil.equals(Moment.NEVER)) {
+            quorumLostAt.ifPresent(start -> withoutQuorum.add(new Period(start, now)));
+            quorumLostAt = Optional.empty();
         }
         leaseUntil = Moment.later(leaseUntil, until);
     }

@@ -99,6 +99,12 @@ final class OpenFailover {
     /** Whether this server is the former owner, and has kept the data after the agreement. */
     private boolean waitsForSuccessor;
 
+    /**
+     * Whether all groups were last known to be held at the same moment. If not, the new owner may have a failover for
+     * each part, and its report, which names only one group, says nothing about the others.
+     */
+    private boolean hasOneStart;
+
     private boolean stalled;
     private boolean changed;
 
@@ -127,6 +133,7 @@ final class OpenFailover {
                         timeline,
                         context.evidence().lastHeld(groups)),
                 new LongestWait(context.history()));
+        hasOneStart = context.evidence().isSameFor(groups);
     }
 
     private OpenFailover(
@@ -214,6 +221,7 @@ final class OpenFailover {
         part.to = to;
         part.givenAt = givenAt;
         part.isObserved = isObserved;
+        part.hasOneStart = hasOneStart;
         part.paused = paused;
         part.stalled = stalled;
         return part;
@@ -272,7 +280,7 @@ final class OpenFailover {
         if (id.isEmpty() && from.equals(self) && node.isStopping()) {
             return !waitsForSuccessor; // This agent will be gone before the end.
         }
-        for (Moment at : context.reports().lastServed(from, spec.name())) {
+        for (Moment at : context.reports().lastServed(from, spec.name(), cause)) {
             changed |= meter.lastServed(at);
         }
         boolean mayStillHold = cause != MoveCause.SERVER_DOWN && !timeline().has(Stage.RELEASED);
@@ -458,7 +466,7 @@ final class OpenFailover {
     private boolean hasEnded(Moment now, OwnerReports owners) {
         boolean isServerDown = shownCause == MoveCause.SERVER_DOWN;
         Optional<DowntimeReports.Received<Message.Acquired>> end =
-                context.reports().end(to, groups);
+                context.reports().end(to, groups).filter(_ -> hasOneStart || groups.size() == 1);
         if (end.isPresent()) {
             meter.endAsReported(
                     end.get().at(), end.get().from(), end.get().report().gap(), plan(), isServerDown);
@@ -478,8 +486,7 @@ final class OpenFailover {
             }
             if (cause != MoveCause.LEASE_LOST && meter.downtime().isPresent()) {
                 String first = groups.iterator().next().group();
-                broadcast(
-                        now, new Message.Acquired(spec.name(), first, timeline().gap()));
+                broadcast(now, new Message.Acquired(spec.name(), first, meter.gapToReport(plan())));
             }
         }
         return true;

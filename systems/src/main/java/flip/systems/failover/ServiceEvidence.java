@@ -94,11 +94,16 @@ final class ServiceEvidence {
 
     /** Returns the earliest of the moments of these groups, or nothing if one of them was never seen with an owner. */
     Optional<Moment> lastHeld(Collection<DataGroupName> groups) {
-        return groups.stream()
-                .map(reports.plan().groups()::get)
-                .map(it -> it == null ? Moment.NEVER : lastHeld(it))
-                .reduce(Moment::earlier)
-                .filter(it -> it.isAfter(validFrom));
+        return moments(groups).reduce(Moment::earlier).filter(it -> it.isAfter(validFrom));
+    }
+
+    /** Returns whether these groups all have the same moment. */
+    boolean isSameFor(Collection<DataGroupName> groups) {
+        return moments(groups).distinct().count() <= 1;
+    }
+
+    private Stream<Moment> moments(Collection<DataGroupName> groups) {
+        return groups.stream().map(reports.plan().groups()::get).map(it -> it == null ? Moment.NEVER : lastHeld(it));
     }
 
     private void keep(DataGroupName name) {

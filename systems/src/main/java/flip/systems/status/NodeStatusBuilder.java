@@ -93,7 +93,7 @@ public final class NodeStatusBuilder {
                 } else {
                     changesSeenLive.remove(server);
                 }
-                if (before.isUp(server) && agreedState(view, server) == NodeStatus.AgreedState.DOWN) {
+                if (agreedState(view, server) == NodeStatus.AgreedState.DOWN) {
                     backdateToSilence(now, before, server);
                 }
             }
@@ -109,7 +109,8 @@ public final class NodeStatusBuilder {
         boolean wasHeard = member.statedAfter().isAfter(Moment.NEVER);
         // Two servers that do not vote ping each other only in turns, so their last contact may be much older.
         boolean wasWatched = before.voters().contains(self) || before.voters().contains(server);
-        if (!wasWatched || !wasHeard) {
+        // A server that was not up before has come and gone in views that this one has missed.
+        if (!wasWatched || !wasHeard || !before.isUp(server)) {
             changesSeenLive.remove(server);
         } else if (changesSeenLive.contains(server)) {
             changedAt.put(server, member.statedAfter());

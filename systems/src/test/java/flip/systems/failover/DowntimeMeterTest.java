@@ -4,6 +4,7 @@ import static flip.systems.Given.at;
 import static flip.systems.Given.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flip.membership.protocol.Server;
 import flip.systems.Given;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.placement.MoveCause;
@@ -64,6 +65,24 @@ class DowntimeMeterTest {
 
         assertThat(untold.downtime()).isEmpty();
         assertThat(told.downtime()).contains(new Downtime(Duration.ofMillis(3050), true));
+    }
+
+    @Test
+    void aNewOwnerThatSeldomHearsTheFormerOneShowsAnEstimateButReportsABound() {
+        ClusterSpec file = Given.clusterSpec(
+                List.of(nonVoter("a"), nonVoter("b"), Given.server("c"), Given.server("d"), Given.server("e")),
+                Given.spec(List.of("a", "b"), "x"));
+        Plan plan = new Plan(file, Given.view(1, file, "a", "b", "c"), id("b"));
+        DowntimeMeter meter = meter(MoveCause.LEADER_CHANGED, 9600);
+
+        meter.end(at(15_000), id("b"), plan, false);
+
+        assertThat(meter.downtime()).contains(new Downtime(Duration.ofSeconds(5), false));
+        assertThat(meter.gapToReport(plan)).isEqualTo(Duration.ofMillis(5400));
+    }
+
+    private static Server nonVoter(String name) {
+        return new Server(id(name), "192.0.2.1", 2200, Server.LAST, false);
     }
 
     @Test

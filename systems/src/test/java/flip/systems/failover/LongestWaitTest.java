@@ -52,11 +52,23 @@ class LongestWaitTest {
     void aLostQuorumIsBlamedUnlessAStallExplainsIt(long stall, Delay expected) {
         history.quorumLost(at(5000));
         history.stalled(at(9000), Duration.ofMillis(stall), Given.TIMING);
-        history.update(at(10_000), at(11_000), true);
+        history.update(at(10_000), at(11_000), true, true);
 
         wait.noteRecentStall(at(10_000), Given.TIMING);
 
         assertThat(end(meter(MoveCause.LEASE_LOST, 5000), 10_050)).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"9900, QUORUM", "3000, EARLIER_OUTAGE"})
+    void aServerThatIsOutNoticesALostQuorumAndItsReturn(long back, Delay expected) {
+        history.update(at(500), at(1500), true, true);
+        history.update(at(1000), at(1000), true, false);
+
+        history.update(at(2000), at(1000), false, false);
+        history.update(at(back), at(1000), true, false);
+
+        assertThat(end(meter(MoveCause.ORDER, 2000), 10_050)).isEqualTo(expected);
     }
 
     @Test
