@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * The checker of what flip says about the past (I28). It compares the agents' records with the simulated world:
@@ -159,7 +160,13 @@ final class DowntimeMonitor implements SimHost.Listener {
                 && failover.steps().stream().anyMatch(it -> it.stage() == Stage.LAST_SERVED);
         Duration start = countsService ? deadBeforeOutage.getOrDefault(datum, outage.start()) : outage.start();
         Duration real = outage.end().orElse(cluster.elapsed()).minus(start);
-        if (downtime.isUpperBound() && isTooShort(downtime.length(), real)) {
+        // The figure comes from the clock of this server or of the new owner, which may have stood still unnoticed.
+        Duration unnoticed = Stream.concat(
+                        Stream.of(host), failover.to().stream().map(cluster::host))
+                .map(it -> it.sleptUnnoticedSince(start))
+                .max(Duration::compareTo)
+                .orElseThrow();
+        if (downtime.isUpperBound() && isTooShort(downtime.length().plus(unnoticed), real)) {
             throw new Violation(
                     "I28",
                     "%s says that %s was away for up to %d ms in failover %d (%s), but it was away for %d ms"

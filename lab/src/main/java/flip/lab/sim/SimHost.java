@@ -20,7 +20,9 @@ import flip.systems.status.NodeStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
@@ -80,6 +82,10 @@ final class SimHost implements Disk.Owner, Driver.Agent {
     private long shutDownAtNanos = Disturbances.NEVER;
     private long disturbedAtNanos;
     private Duration slept = Duration.ZERO;
+
+    /** The sleeps that an agent cannot tell from a correction of the time of day, by the moment of their end. */
+    private final NavigableMap<Long, Duration> briefSleeps = new TreeMap<>();
+
     private long resumedAtNanos = Disturbances.NEVER;
     private long pausedAtNanos;
     private long lastPauseNanos;
@@ -273,6 +279,9 @@ final class SimHost implements Disk.Owner, Driver.Agent {
             long nanos = clock.wake(simulation.nowNanos());
             slept = slept.plusNanos(nanos);
             time.slept(nanos, sleep);
+            if (sleep == Sleep.PAUSED && nanos <= simEnvironment.guard().toNanos() / 2) {
+                briefSleeps.put(simulation.nowNanos(), Duration.ofNanos(nanos));
+            }
         }
         exemptions.ends(ReleaseBlocker.MACHINE);
         exemptions.ends(ReleaseBlocker.AGENT);
@@ -461,6 +470,11 @@ final class SimHost implements Disk.Owner, Driver.Agent {
     /** Returns for how long this machine has slept in all. */
     Duration slept() {
         return slept;
+    }
+
+    /** Returns for how long this machine has slept since that moment, in sleeps too brief for an agent to notice. */
+    Duration sleptUnnoticedSince(Duration start) {
+        return briefSleeps.tailMap(start.toNanos()).values().stream().reduce(Duration.ZERO, Duration::plus);
     }
 
     /** Differs after each crash or reboot, but not after a restart of the agent. */

@@ -118,6 +118,26 @@ class SimDowntimeTest {
                 .containsExactly(NodeStatus.AgreedState.DOWN, false);
     }
 
+    @Test
+    void aSleepThatNoAgentCanNoticeIsNotHeldAgainstIt() {
+        SimFixture sim = monitored(SimFixture.simConfig(3, 1, TIMING, "x"));
+        sim.run(20_000);
+        sim.part("a", "bc", true);
+        sim.part("b", "c", true);
+        sim.run(2000);
+        for (int i = 0; i < 8; i++) {
+            sim.host("a").sleep(Sleep.PAUSED, false);
+            sim.run(90);
+            sim.host("a").resume();
+            sim.run(500);
+        }
+
+        sim.cluster().network().mendAll();
+
+        assertThat(sim.violatedBy(() -> sim.run(5000))).isEmpty();
+        assertThat(sim.lines()).anyMatch(it -> it.contains("LEASE_LOST from a to [a], ENDED, Downtime"));
+    }
+
     @ParameterizedTest
     @MethodSource("mistakes")
     @Tag("slow")
