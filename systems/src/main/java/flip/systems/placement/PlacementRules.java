@@ -152,12 +152,11 @@ public final class PlacementRules {
         List<ImmutableList<ServerId>> owners = new ArrayList<>();
         if (isRevised) {
             for (DataGroup group : spec.groups()) {
-                Optional<PlacedGroup> was = previous.get().find(spec, group);
-                owners.add(placeGroup(
-                        group,
-                        was.map(PlacedGroup::spec).orElse(spec),
-                        was.map(PlacedGroup::group).orElse(group),
-                        was.map(PlacedGroup::owners).orElse(ImmutableList.of())));
+                // A new group has no last owner. Its index in the previous view's records stands for another group.
+                owners.add(previous.get()
+                        .find(spec, group)
+                        .map(was -> placeGroup(group, was.spec(), was.group(), was.owners()))
+                        .orElseGet(() -> choose(group, group, candidates.eligible(group), ImmutableList.of())));
             }
         } else {
             Placement placement = new Placement(spec, before);

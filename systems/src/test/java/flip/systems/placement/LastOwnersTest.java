@@ -123,6 +123,17 @@ class LastOwnersTest {
         assertThat(owners("new")).isNotEmpty();
     }
 
+    /** The records are kept by index, and the new item gets the index that x had. */
+    @Test
+    void aNewItemDoesNotInheritTheRecordOfAnother() {
+        follow("HUU .UU");
+
+        place(document(1, "start_copy", NAMES, "new", "x"), ".UU");
+
+        assertThat(owners("new")).isNotEmpty();
+        assertThat(owners("x")).isEmpty();
+    }
+
     @Test
     void aLastOwnerThatIsReinstalledDuringAPauseIsLikeAnyOtherServer() {
         follow("HUU");
