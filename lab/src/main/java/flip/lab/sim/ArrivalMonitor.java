@@ -2,6 +2,7 @@ package flip.lab.sim;
 
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.MultimapBuilder;
+import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Table;
 import com.google.common.collect.TreeBasedTable;
 import flip.lab.check.DatumStep;
@@ -12,6 +13,7 @@ import flip.membership.protocol.ServerId;
 import flip.systems.Node;
 import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Step;
 import flip.systems.placement.Move;
 import flip.systems.placement.PlacedGroup;
@@ -20,7 +22,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The checker of the commands' waits (I31): when a drain or a move reports that an item has arrived, it really has.
@@ -28,10 +32,16 @@ import java.util.TreeMap;
  * <p>Every agent waits for every move that it sees, as if a command on its server had ordered it, and asks
  * {@link Node#hasArrived} after each step. The new owner may have lost the item again while its message was on the way,
  * so it is enough that it has served the item at some time since the view before the move.
+ *
+ * <p>A server may keep or restore the former settings of an item if the new ones cannot work. The item is then served
+ * by the steps that it had there when the configuration changed, and has arrived all the same.
  */
 final class ArrivalMonitor implements SimHost.Listener {
     /** The wait for one group, whose move was ordered in a view that was first installed at {@code since}. */
     private record Wait(PlacedGroup placed, List<Move> moves, Duration since) {}
+
+    /** The steps that a datum had when the configuration replaced them while the server held it. */
+    private record FormerSteps(DatumName datum, List<Step> steps) {}
 
     /** The value of {@link #servedUntil} while the service lasts. */
     private static final Duration STILL = Duration.ofNanos(Long.MAX_VALUE);
@@ -39,6 +49,8 @@ final class ArrivalMonitor implements SimHost.Listener {
     private final Cluster cluster;
     private final ListMultimap<ServerId, Wait> waits =
             MultimapBuilder.treeKeys().arrayListValues().build();
+    private final SetMultimap<ServerId, FormerSteps> formerSteps =
+            MultimapBuilder.treeKeys().linkedHashSetValues().build();
     private final Map<ServerId, Plan> plans = new TreeMap<>();
     private final Table<DatumStep, ServerId, Duration> servedUntil = TreeBasedTable.create();
 
@@ -80,6 +92,9 @@ final class ArrivalMonitor implements SimHost.Listener {
         if (before == null || !before.view().isFormed()) {
             return;
         }
+        if (!before.view().configVersion().equals(plan.view().configVersion())) {
+            rememberSteps(host.id(), before, plan);
+        }
         Duration since = Objects.requireNonNull(installedAt.get(before.view().clusterId(), before.epoch()));
         waits.get(host.id()).removeIf(it -> !isStillOrdered(it, plan));
         for (PlacedGroup placed : plan.groups().values()) {
@@ -92,6 +107,20 @@ final class ArrivalMonitor implements SimHost.Listener {
                 waits.put(host.id(), new Wait(placed, moves, since));
             }
         }
+    }
+
+    private void rememberSteps(ServerId server, Plan before, Plan plan) {
+        for (Hold hold : cluster.holds().byServer(server)) {
+            Optional<List<Step>> present = plan.find(hold.datum()).map(ArrivalMonitor::steps);
+            before.find(hold.datum())
+                    .map(ArrivalMonitor::steps)
+                    .filter(it -> !present.equals(Optional.of(it)))
+                    .ifPresent(it -> formerSteps.put(server, new FormerSteps(hold.datum(), it)));
+        }
+    }
+
+    private static List<Step> steps(PlacedGroup placed) {
+        return placed.spec().steps().stream().map(ResourceAgent::step).toList();
     }
 
     /** A command gives up once its item goes elsewhere. */
@@ -117,7 +146,7 @@ final class ArrivalMonitor implements SimHost.Listener {
         }
         for (Move move : wait.moves()) {
             for (ServerId gainer : move.gainers()) {
-                if (!wait.placed().spec().steps().stream().allMatch(it -> hasServed(gainer, move, it.step(), wait))) {
+                if (!hasServed(gainer, move, wait)) {
                     throw new Violation(
                             "I31",
                             "%s says that %s has arrived on %s, which has not served it since the move"
@@ -126,6 +155,14 @@ final class ArrivalMonitor implements SimHost.Listener {
             }
         }
         return true;
+    }
+
+    private boolean hasServed(ServerId server, Move move, Wait wait) {
+        Stream<List<Step>> former = formerSteps.get(server).stream()
+                .filter(it -> it.datum().equals(move.datum()))
+                .map(FormerSteps::steps);
+        return Stream.concat(Stream.of(steps(wait.placed())), former)
+                .anyMatch(steps -> steps.stream().allMatch(it -> hasServed(server, move, it, wait)));
     }
 
     private boolean hasServed(ServerId server, Move move, Step step, Wait wait) {

@@ -2,22 +2,32 @@ package flip.lab.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.ImmutableList;
+import flip.lab.check.Hold;
 import flip.lab.check.Violation;
+import flip.membership.protocol.Timing;
 import flip.mutant.Mutant;
+import flip.systems.catalog.DatumName;
+import flip.systems.catalog.Step;
+import flip.systems.placement.Move;
+import flip.systems.reconciler.HoldingState;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** I31 when the owner of some data crashes, and its successor is slow to acquire them. */
+/** I31: a command reports the arrival of an item only when its new owner serves it. */
 class SimArrivalTest {
     private static final String REPORTS = "flip.systems.status.OwnerReports";
+    private static final Timing TIMING = Swarm.timing(250, 1000, 375, 5000, 3);
+    private static final DatumName X = new DatumName("lock", "x");
 
     /** Returns the invariant that is broken, if there is one. */
     private static String successorIsSlow() {
-        SimFixture sim = SimFixture.with(SimFixture.simConfig(3, 2, Swarm.timing(250, 1000, 375, 5000, 3), "x", "y"));
+        SimFixture sim = SimFixture.with(SimFixture.simConfig(3, 2, TIMING, "x", "y"));
         new ArrivalMonitor(sim.cluster());
         long slowNanos = Duration.ofSeconds(4).toNanos();
         return sim.violatedBy(() -> {
@@ -41,6 +51,41 @@ class SimArrivalTest {
     @Test
     void nothingIsReportedBeforeItHasArrived() {
         assertThat(successorIsSlow()).isEmpty();
+    }
+
+    /** The server e is cut off, and later learns of the move and of the new driver in one view. */
+    @Test
+    void anItemThatIsServedWithItsFormerSettingsHasArrived() {
+        SimFixture sim = SimFixture.with(SimFixture.simConfig(5, 2, TIMING, "x"));
+        new ArrivalMonitor(sim.cluster());
+        sim.part("e", "abcd", true);
+        sim.host("a").crash();
+        sim.until(() -> isAlive(sim.host("b")));
+
+        sim.host("b").scripts().breakAlive(X);
+        sim.cluster()
+                .offer(
+                        sim.host("b"),
+                        SimFixture.driven(sim.cluster()
+                                .simConfig()
+                                .with(sim.cluster().simConfig().systems())));
+        sim.until(() -> sim.cluster().holds().of(X).stream().anyMatch(it -> it.step() == Step.DRIVER));
+        sim.host("b").scripts().repair();
+        sim.until(() -> isAlive(sim.host("b")));
+        sim.part("e", "abcd", false);
+
+        Move move = new Move(
+                X,
+                ImmutableList.of(sim.host("a").id()),
+                ImmutableList.of(sim.host("b").id()));
+        assertThat(sim.violatedBy(
+                        () -> sim.until(() -> sim.host("e").node().orElseThrow().hasArrived(List.of(move)))))
+                .isEmpty();
+        assertThat(sim.cluster().holds().of(X)).map(Hold::step).containsExactly(Step.SCRIPTS);
+    }
+
+    private static boolean isAlive(SimHost host) {
+        return host.node().orElseThrow().stateOf(X) == HoldingState.ALIVE;
     }
 
     @ParameterizedTest
