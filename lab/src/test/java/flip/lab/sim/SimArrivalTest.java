@@ -7,6 +7,7 @@ import flip.lab.check.Hold;
 import flip.lab.check.Violation;
 import flip.membership.protocol.Timing;
 import flip.mutant.Mutant;
+import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Step;
 import flip.systems.placement.Move;
@@ -82,6 +83,25 @@ class SimArrivalTest {
                         () -> sim.until(() -> sim.host("e").node().orElseThrow().hasArrived(List.of(move)))))
                 .isEmpty();
         assertThat(sim.cluster().holds().of(X)).map(Hold::step).containsExactly(Step.SCRIPTS);
+    }
+
+    /** The owner goes on without the new item, and reports that it lacks nothing. */
+    @Test
+    void anItemThatWasAddedToAWorkingGroupAndFailsHasNotArrived() {
+        SimConfig config = SimFixture.simConfig(3, 2, TIMING, "x");
+        SimFixture sim = SimFixture.with(config);
+        new ArrivalMonitor(sim.cluster());
+        sim.host("a").scripts().breakAlive(new DatumName("lock", "y"));
+        DataGroup grown = new DataGroup(
+                "x", ImmutableList.of(SimConfigCodec.datum("x"), SimConfigCodec.datum("y")), ImmutableList.of());
+
+        sim.cluster()
+                .offer(
+                        sim.host("a"),
+                        config.with(ImmutableList.of(config.systems().getFirst().with(ImmutableList.of(grown)))));
+
+        assertThat(sim.violatedBy(() -> sim.run(5000))).isEmpty();
+        assertThat(sim.lines()).anyMatch(it -> it.contains("runs ALIVE lock/y"));
     }
 
     private static boolean isAlive(SimHost host) {
