@@ -376,7 +376,7 @@ public final class Node {
     }
 
     private void install(Moment now, View view) {
-        statusBuilder.installs(now, view);
+        statusBuilder.installs(now, view, ownerReports(now));
         reconciler.installed(view);
         plan(now);
     }

@@ -13,6 +13,7 @@ import flip.systems.catalog.DatumName;
 import flip.systems.catalog.FailbackPolicy;
 import flip.systems.catalog.Guard;
 import flip.systems.catalog.Order;
+import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
 import flip.systems.diagnosis.ProblemCode;
@@ -188,6 +189,44 @@ class SimStatusTest {
 
         assertThat(stage.senders()).hasSize(servers).doesNotHaveDuplicates();
         assertThat(stage.verdict()).isEqualTo(Verdict.CRITICAL);
+    }
+
+    /** All exclusions can be over before any owner has lacked the group for long enough to name it. */
+    @Test
+    void aReplicaThatFailsEverywhereStaysCriticalWhileNoServerIsExcluded() {
+        SimConfig plain = SimFixture.simConfig(3, 3, TIMING, "x");
+        SystemSpec first = plain.systems().get(0);
+        SystemSpec replicated = new SystemSpec(
+                SYSTEM,
+                SystemSpec.Kind.REPLICATE,
+                first.groups(),
+                first.servers(),
+                first.steps(),
+                SystemSpec.NoQuorumPolicy.FREEZE,
+                first.conflict(),
+                first.timeout(),
+                2,
+                Duration.ofMillis(77),
+                Duration.ofMillis(300),
+                first.handoverTimeout(),
+                first.parallel(),
+                first.supervision());
+        Stage stage = new Stage(plain.with(ImmutableList.of(replicated)));
+
+        for (SimHost host : stage.cluster.hosts()) {
+            host.scripts().breakAlive(new DatumName(SYSTEM, "x"));
+            host.deliver(new Event.Failed(SYSTEM, "x", Step.SCRIPTS, "broken"));
+            stage.sim.run(300);
+        }
+        stage.sim.until(() -> stage.verdict() == Verdict.CRITICAL);
+
+        for (int sample = 0; sample < 1000; sample++) {
+            stage.sim.run(20);
+            assertThat(stage.verdict()).as("at %s", stage.cluster.elapsed()).isEqualTo(Verdict.CRITICAL);
+        }
+
+        stage.then(20, it -> it.cluster.hosts().forEach(host -> host.scripts().repair()));
+        assertThat(stage.verdict()).isEqualTo(Verdict.HEALTHY);
     }
 
     /** The clock of a sleeping machine stands still, so a downtime that includes the sleep is longer than it seems. */

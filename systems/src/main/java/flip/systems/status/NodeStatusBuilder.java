@@ -19,6 +19,7 @@ import flip.membership.protocol.ServerState;
 import flip.membership.protocol.UnreleasedData;
 import flip.membership.protocol.View;
 import flip.membership.witness.WitnessStatus;
+import flip.systems.catalog.DataGroupName;
 import flip.systems.catalog.DatumName;
 import flip.systems.placement.PlacedGroup;
 import flip.systems.reconciler.BlockingRelease;
@@ -52,6 +53,7 @@ public final class NodeStatusBuilder {
     private final Membership membership;
     private final Reconciler reconciler;
     private final Moment start;
+    private final UnrecoveredGroups unrecovered;
 
     /** Moment at which this node installed the present state of each server, or last heard one that is down. */
     private final Map<ServerId, Moment> changedAt = new TreeMap<>();
@@ -71,11 +73,17 @@ public final class NodeStatusBuilder {
         this.membership = membership;
         this.reconciler = reconciler;
         this.start = start;
+        this.unrecovered = new UnrecoveredGroups(reconciler);
         this.data = ReconcilerSnapshot.of(reconciler);
     }
 
-    /** Notes which servers have another state in a view that is about to be installed. */
-    public void installs(Moment now, View view) {
+    /**
+     * Notes which servers have another state in a view that is about to be installed.
+     *
+     * @param owners what is known under the plan that is still in force
+     */
+    public void installs(Moment now, View view, OwnerReports owners) {
+        unrecovered.planEnds(owners);
         View before = reconciler.desiredState().view();
         installedAt.tailMap(view.epoch()).clear(); // Another cluster counts its own epochs.
         installedAt.put(view.epoch(), now);
@@ -165,6 +173,7 @@ public final class NodeStatusBuilder {
         data = data.updated(reconciler);
         ReconcilerSnapshot copy = data;
         List<PlacedGroup> overdue = reconciler.overdue(now).toList();
+        Set<DataGroupName> failed = unrecovered.current(owners);
         Incarnation incarnation = membership.incarnation();
         Optional<String> waitingFor = membership.waitingFor();
         long contested = reconciler.conflictResolver().count();
@@ -188,7 +197,8 @@ public final class NodeStatusBuilder {
                 servers,
                 SystemStatusBuilder.of(
                         copy,
-                        new OutageDetector(self, copy, overdue, reachedVoters >= quorum, members, servers, owners)),
+                        new OutageDetector(
+                                self, copy, overdue, failed, reachedVoters >= quorum, members, servers, owners)),
                 waitingFor,
                 persistedBehind,
                 contested,

@@ -35,6 +35,7 @@ final class OutageDetector {
     private final Plan plan;
     private final Map<DatumName, DatumStatus> here = new LinkedHashMap<>();
     private final Set<DataGroupName> overdueHere;
+    private final Set<DataGroupName> unrecovered;
     private final boolean hasQuorum;
     private final OwnerReports owners;
     private final Map<ServerId, ServerStatus> servers;
@@ -47,6 +48,7 @@ final class OutageDetector {
             ServerId self,
             ReconcilerSnapshot snapshot,
             List<PlacedGroup> overdue,
+            Set<DataGroupName> unrecovered,
             boolean hasQuorum,
             Map<ServerId, MemberStatus> members,
             Map<ServerId, ServerStatus> servers,
@@ -55,6 +57,7 @@ final class OutageDetector {
         this.snapshot = snapshot;
         this.plan = snapshot.plan();
         this.overdueHere = overdue.stream().map(PlacedGroup::name).collect(ImmutableSet.toImmutableSet());
+        this.unrecovered = unrecovered;
         this.hasQuorum = hasQuorum;
         this.owners = owners;
         this.servers = servers;
@@ -93,15 +96,14 @@ final class OutageDetector {
     }
 
     /**
-     * Returns whether a server is excluded from the group, or an owner is overdue with it. The latter matters for a
-     * replicated group, where one owner may keep failing while another has only just got the group back.
+     * Returns whether a server is excluded from the group, or was so since the group was last held, or an owner is
+     * overdue with it. The last matters for a replicated group, where one owner may keep failing while another has only
+     * just got the group back.
      */
     private boolean hasFailedSomewhere(PlacedGroup placed) {
         return placed.owners().stream().anyMatch(it -> atOwner(it, placed) == Outage.CERTAIN)
-                || placed.spec().servers().stream()
-                        .anyMatch(it -> plan.view()
-                                .isExcluded(
-                                        it, placed.spec().name(), placed.group().name()));
+                || UnrecoveredGroups.isExcludedSomewhere(plan.view(), placed)
+                || unrecovered.contains(placed.name());
     }
 
     private Outage atOwner(ServerId owner, PlacedGroup placed) {
