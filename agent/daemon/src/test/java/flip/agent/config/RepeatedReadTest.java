@@ -34,6 +34,6 @@ class RepeatedReadTest {
         String text = Document.of(file, revision, file.revision(), (_, _) -> List.of(SELF))
                 .configuration()
                 .text();
-        return new AgreedSpecReader(SELF).read(text).data().firstEntry().getValue();
+        return new AgreedSpecReader(SELF).read(text).data().values().asList().getFirst();
     }
 }
