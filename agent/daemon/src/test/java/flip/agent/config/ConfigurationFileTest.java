@@ -71,7 +71,7 @@ class ConfigurationFileTest {
 
         SystemSpec ip = Objects.requireNonNull(clusterSpec.systems().get("ip"));
         assertThat(ip.firstStep()).isEqualTo(new ResourceAgent.Driver("ip_driver"));
-        assertThat(ip.parallel()).isEqualTo(512);
+        assertThat(ip.parallel()).isEqualTo(128);
         assertThat(ip.groups())
                 .flatExtracting(DataGroup::data)
                 .extracting(Datum::configJson)

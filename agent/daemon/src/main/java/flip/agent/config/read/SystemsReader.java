@@ -13,12 +13,10 @@ import flip.agent.config.value.WrittenCluster.WrittenSystem;
 import flip.membership.protocol.Roster;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
-import flip.systems.catalog.AddressTools;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
-import flip.systems.catalog.Verb;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -48,9 +46,6 @@ final class SystemsReader {
      * answers no ping while it builds the requests.
      */
     private static final long PARALLEL_REQUESTS = 128;
-
-    /** The same for {@code ip_driver}, which lists all addresses of the host once for each batch. */
-    private static final long PARALLEL_ADDRESSES = 512;
 
     private static final String OBJECT = "Write an object, such as {\"interface\": \"eth0\"}.";
 
@@ -149,7 +144,7 @@ final class SystemsReader {
                 fields.duration("failure_timeout", Duration.ZERO).orElse(Duration.ofSeconds(60)),
                 fields.duration("handover_timeout", Duration.ZERO).orElse(handoverTimeout),
                 fields.integer("parallel", 1, MAX_PARALLEL)
-                        .orElse(defaultParallel(agentReader, steps))
+                        .orElse(agentReader.isDriver() && !agentReader.hasScripts() ? PARALLEL_REQUESTS : 8L)
                         .intValue(),
                 supervision);
         return new WrittenSystem(
@@ -170,14 +165,5 @@ final class SystemsReader {
         return carriers.isEmpty()
                 ? ImmutableList.of()
                 : Roster.of(carriers).servers().stream().map(Server::id).collect(toImmutableList());
-    }
-
-    private static long defaultParallel(ResourceAgentReader reader, List<ResourceAgent> steps) {
-        if (!reader.isDriver() || reader.hasScripts()) {
-            return 8;
-        }
-        return steps.size() == 1 && AddressTools.isDriver(steps.getFirst().name(Verb.ALIVE))
-                ? PARALLEL_ADDRESSES
-                : PARALLEL_REQUESTS;
     }
 }
