@@ -19,6 +19,10 @@ public final class Sniffer implements AutoCloseable {
     private static final int PACKET_IGNORE_OUTGOING = 23;
     private static final int LINK_ADDRESS_BYTES = 20;
     private static final int MAX_FRAME_BYTES = 1 << 16;
+
+    /** A client's questions fill the default buffer within a second, and the frames that a test awaits would be lost. */
+    private static final int BUFFER_BYTES = 1 << 24;
+
     private static final long RECEIVE_TIMEOUT_MICROS = 50_000;
     private static final int ETHERNET_BYTES = 14;
     private static final int IPV4 = 0x0800;
@@ -171,6 +175,8 @@ public final class Sniffer implements AutoCloseable {
                 Memory timeout = new Memory(16)) {
             flag.setInt(0, onlyIncoming ? 1 : 0);
             Linux.setsockopt(descriptor, SOL_PACKET, PACKET_IGNORE_OUTGOING, flag, Integer.BYTES);
+            flag.setInt(0, BUFFER_BYTES);
+            Linux.setsockopt(descriptor, Linux.SOL_SOCKET, Linux.SO_RCVBUFFORCE, flag, Integer.BYTES);
             address.clear();
             address.setShort(0, (short) Linux.AF_PACKET);
             address.setShort(2, (short) protocol);
