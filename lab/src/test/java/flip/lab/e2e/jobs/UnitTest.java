@@ -41,7 +41,9 @@ class UnitTest {
         host.run("kill -STOP " + AGENT);
         host.awaitSuccess("! pgrep -x sleep");
         assertThat(host.run("cut -d' ' -f3 /proc/" + AGENT + "/stat")).isEqualTo("T");
-        host.run("systemctl start worker@billing; ! pgrep -x sleep");
+        // Until systemd has finished the stop, the driver kills even the gate's condition, which fails the start.
+        host.awaitSuccess("systemctl start worker@billing");
+        host.run("! pgrep -x sleep");
 
         host.run("kill -CONT " + AGENT);
         hosts.awaitOwner("billing", "web1");
