@@ -1,21 +1,23 @@
 package flip.lab.e2e;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /** Writes the timeline of all addresses of all hosts, as the kernel reports them. */
 public final class AddressWatch implements AutoCloseable {
-    /** Address on one interface. The same address may be there with two prefixes. */
-    private record Place(int host, String address, int prefix, int interfaceIndex) {}
+    private record HostAddress(int host, String address) {}
+
+    /** A host may have the same address on two interfaces, or with two prefixes. */
+    private record Place(int prefix, int interfaceIndex) {}
 
     private final Timeline timeline = new Timeline();
     private final BackgroundFailure alarm = new BackgroundFailure("the watch on the addresses");
     private final Map<Integer, String> names = new HashMap<>();
-    private final Set<Place> places = new HashSet<>();
+    private final SetMultimap<HostAddress, Place> places = HashMultimap.create();
     private final AddressSocket socket;
     private final Thread thread = new Thread(this::listen, "lab-addresses");
     private volatile boolean closing;
@@ -57,21 +59,18 @@ public final class AddressWatch implements AutoCloseable {
         }
         for (AddressChange change : AddressChange.read(received.datagram())) {
             String address = change.address().getHostAddress();
-            Place place = new Place(received.namespace(), address, change.prefix(), change.interfaceIndex());
+            HostAddress key = new HostAddress(received.namespace(), address);
+            Place place = new Place(change.prefix(), change.interfaceIndex());
             if (change.present()) {
-                places.add(place);
+                places.put(key, place);
                 timeline.appeared(System.nanoTime(), host.get(), address);
             } else {
-                places.remove(place);
-                if (places.stream().noneMatch(each -> isSame(each, place))) {
+                places.remove(key, place);
+                if (!places.containsKey(key)) {
                     timeline.vanished(System.nanoTime(), host.get(), address);
                 }
             }
         }
-    }
-
-    private static boolean isSame(Place one, Place other) {
-        return one.host() == other.host() && one.address().equals(other.address());
     }
 
     @Override
