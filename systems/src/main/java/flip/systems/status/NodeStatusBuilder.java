@@ -19,9 +19,7 @@ import flip.membership.protocol.ServerState;
 import flip.membership.protocol.UnreleasedData;
 import flip.membership.protocol.View;
 import flip.membership.witness.WitnessStatus;
-import flip.systems.catalog.DataGroupName;
 import flip.systems.catalog.DatumName;
-import flip.systems.placement.PlacedGroup;
 import flip.systems.reconciler.BlockingRelease;
 import flip.systems.reconciler.FormerOwner;
 import flip.systems.reconciler.MembershipSnapshot;
@@ -29,7 +27,6 @@ import flip.systems.reconciler.OldConnections;
 import flip.systems.reconciler.Reconciler;
 import flip.systems.status.NodeStatus.ServerStatus;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -62,6 +59,7 @@ public final class NodeStatusBuilder {
     private final Set<ServerId> changesSeenLive = new TreeSet<>();
 
     private ReconcilerSnapshot data;
+    private Optional<SystemStatusBuilder> latestSystems = Optional.empty();
 
     /** Moments at which this node installed its latest views, by epoch. */
     private final TreeMap<Long, Moment> installedAt = new TreeMap<>();
@@ -172,9 +170,19 @@ public final class NodeStatusBuilder {
         int reachedVoters = reached.size() + (isWitnessReached ? 1 : 0);
         ImmutableSortedMap<ServerId, ServerStatus> servers = servers(now, view, configuration, members);
         data = data.updated(reconciler);
-        ReconcilerSnapshot copy = data;
-        List<PlacedGroup> overdue = reconciler.overdue(now).toList();
-        Set<DataGroupName> failed = unrecovered.current(owners);
+        SystemStatusBuilder fresh = new SystemStatusBuilder(
+                data,
+                OutageDetector.Facts.of(
+                        self,
+                        data.plan(),
+                        reconciler.overdue(now).toList(),
+                        unrecovered.current(owners),
+                        reachedVoters >= quorum,
+                        members,
+                        servers),
+                owners);
+        SystemStatusBuilder systems = latestSystems.filter(fresh::isLike).orElse(fresh);
+        latestSystems = Optional.of(systems);
         Incarnation incarnation = membership.incarnation();
         Optional<String> waitingFor = membership.waitingFor();
         long contested = reconciler.conflictResolver().count();
@@ -196,10 +204,7 @@ public final class NodeStatusBuilder {
                 leased ? snapshot.leaseUntil().since(now) : Duration.ZERO,
                 settled,
                 servers,
-                SystemStatusBuilder.of(
-                        copy,
-                        new OutageDetector(
-                                self, copy, overdue, failed, reachedVoters >= quorum, members, servers, owners)),
+                systems.build(),
                 waitingFor,
                 persistedBehind,
                 contested,

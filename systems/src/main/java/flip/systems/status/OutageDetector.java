@@ -3,6 +3,7 @@ package flip.systems.status;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.Maps;
 import flip.membership.MemberStatus;
 import flip.membership.protocol.ReleaseProgress;
 import flip.membership.protocol.ServerId;
@@ -15,6 +16,7 @@ import flip.systems.reconciler.Reconciler;
 import flip.systems.status.NodeStatus.DatumStatus;
 import flip.systems.status.NodeStatus.Outage;
 import flip.systems.status.NodeStatus.ServerStatus;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /** Tells who holds each group at one moment, and which are on no server, as far as this server can know. */
 final class OutageDetector {
@@ -30,52 +33,81 @@ final class OutageDetector {
     private static final DatumStatus NOT_HELD =
             new DatumStatus(HoldingState.DOWN, 0, Optional.empty(), false, ImmutableSortedMap.of());
 
+    /**
+     * What the answers depend on, apart from this server's holdings and the owners' reports.
+     *
+     * @param overdueHere groups that this server has lacked for longer than a handover takes
+     * @param servers those that have a status
+     * @param late suspected servers whose groups should have moved by now
+     * @param behind servers that have not acted on the view in time
+     * @param releases groups that each server still releases
+     */
+    record Facts(
+            ServerId self,
+            List<PlacedGroup> overdueHere,
+            Set<DataGroupName> unrecovered,
+            boolean hasQuorum,
+            Set<ServerId> servers,
+            Set<ServerId> unheard,
+            Set<ServerId> late,
+            Set<ServerId> behind,
+            Map<ServerId, ReleaseProgress> releases) {
+        static Facts of(
+                ServerId self,
+                Plan plan,
+                List<PlacedGroup> overdue,
+                Set<DataGroupName> unrecovered,
+                boolean hasQuorum,
+                Map<ServerId, MemberStatus> members,
+                Map<ServerId, ServerStatus> servers) {
+            Duration failoverLimit = plan.timing().longestBinding().plus(Reconciler.OUTAGE_GRACE);
+            Map<ServerId, ReleaseProgress> releases = new TreeMap<>();
+            members.forEach((id, member) -> {
+                if (plan.view().isUp(id)
+                        && member.settled() < member.releaseProgress().epoch()) {
+                    releases.put(id, member.releaseProgress());
+                }
+            });
+            return new Facts(
+                    self,
+                    overdue,
+                    unrecovered,
+                    hasQuorum,
+                    servers.keySet(),
+                    NodeStatus.unheardNonVoters(self, plan.view(), servers, hasQuorum, plan.timing()),
+                    select(servers, it -> it.suspected() && it.silent().compareTo(failoverLimit) > 0),
+                    select(servers, it -> it.behind().minus(it.silent()).compareTo(Reconciler.OUTAGE_GRACE) > 0),
+                    releases);
+        }
+
+        private static Set<ServerId> select(Map<ServerId, ServerStatus> servers, Predicate<ServerStatus> test) {
+            return ImmutableSet.copyOf(Maps.filterValues(servers, test::test).keySet());
+        }
+    }
+
     private final ServerId self;
     private final ReconcilerSnapshot snapshot;
     private final Plan plan;
+    private final Facts facts;
+    private final OwnerReports owners;
     private final Map<DatumName, DatumStatus> here = new LinkedHashMap<>();
     private final Set<DataGroupName> overdueHere;
-    private final Set<DataGroupName> unrecovered;
-    private final boolean hasQuorum;
-    private final OwnerReports owners;
-    private final Map<ServerId, ServerStatus> servers;
-    private final Set<ServerId> unheard;
 
-    /** Groups that each server still releases. */
-    private final Map<ServerId, ReleaseProgress> releases = new TreeMap<>();
-
-    OutageDetector(
-            ServerId self,
-            ReconcilerSnapshot snapshot,
-            List<PlacedGroup> overdue,
-            Set<DataGroupName> unrecovered,
-            boolean hasQuorum,
-            Map<ServerId, MemberStatus> members,
-            Map<ServerId, ServerStatus> servers,
-            OwnerReports owners) {
-        this.self = self;
+    OutageDetector(ReconcilerSnapshot snapshot, Facts facts, OwnerReports owners) {
         this.snapshot = snapshot;
-        this.plan = snapshot.plan();
-        this.overdueHere = overdue.stream().map(PlacedGroup::name).collect(ImmutableSet.toImmutableSet());
-        this.unrecovered = unrecovered;
-        this.hasQuorum = hasQuorum;
+        this.facts = facts;
         this.owners = owners;
-        this.servers = servers;
-        unheard = NodeStatus.unheardNonVoters(self, plan.view(), servers, hasQuorum, plan.timing());
+        self = facts.self();
+        plan = snapshot.plan();
+        overdueHere = facts.overdueHere().stream().map(PlacedGroup::name).collect(ImmutableSet.toImmutableSet());
         snapshot.holdings().forEach(it -> here.put(it.datum().name(), ReconcilerSnapshot.status(it, plan)));
-        members.forEach((id, member) -> {
-            if (plan.view().isUp(id)
-                    && member.settled() < member.releaseProgress().epoch()) {
-                releases.put(id, member.releaseProgress());
-            }
-        });
     }
 
     Outage of(PlacedGroup placed) {
         if (placed.group().isDisabled() || isHere(placed, HoldingState.ALIVE)) {
             return Outage.NONE;
         }
-        if (!hasQuorum || !plan.view().isFormed()) {
+        if (!facts.hasQuorum() || !plan.view().isFormed()) {
             return Outage.POSSIBLE; // Other servers may act on a later view.
         }
         Outage outage = placed.owners().stream()
@@ -103,7 +135,7 @@ final class OutageDetector {
     private boolean hasFailedSomewhere(PlacedGroup placed) {
         return placed.owners().stream().anyMatch(it -> atOwner(it, placed) == Outage.CERTAIN)
                 || UnrecoveredGroups.isExcludedSomewhere(plan.view(), placed)
-                || unrecovered.contains(placed.name());
+                || facts.unrecovered().contains(placed.name());
     }
 
     private Outage atOwner(ServerId owner, PlacedGroup placed) {
@@ -113,20 +145,16 @@ final class OutageDetector {
         if (owner.equals(self)) {
             return overdueHere.contains(placed.name()) ? Outage.CERTAIN : Outage.NONE;
         }
-        ServerStatus server = servers.get(owner);
-        if (server == null) {
+        if (!facts.servers().contains(owner)) {
             return Outage.NONE;
         }
         if (owners.about(owner, placed) == OwnerReports.Answer.MISSING) {
             return Outage.CERTAIN;
         }
-        boolean isFailoverLate = server.suspected()
-                && server.silent().compareTo(plan.timing().longestBinding().plus(Reconciler.OUTAGE_GRACE)) > 0;
         // An owner that cannot act on the view, for example with a failed disk, does not know that it should have the
         // group, and so never reports it as missing (R20).
-        boolean isUnaware = server.behind().minus(server.silent()).compareTo(Reconciler.OUTAGE_GRACE) > 0
-                && !owners.isAware(owner, placed);
-        return isFailoverLate || isUnaware ? Outage.POSSIBLE : Outage.NONE;
+        boolean isUnaware = facts.behind().contains(owner) && !owners.isAware(owner, placed);
+        return facts.late().contains(owner) || isUnaware ? Outage.POSSIBLE : Outage.NONE;
     }
 
     /** Former owners that have not released the group yet. */
@@ -135,7 +163,7 @@ final class OutageDetector {
         if (!placed.owners().contains(self) && isHere(placed, HoldingState.RELEASING)) {
             former.add(self);
         }
-        releases.forEach((id, progress) -> {
+        facts.releases().forEach((id, progress) -> {
             if (progress.pending().contains(plan.indexOf(placed))) {
                 former.add(id);
             }
@@ -160,7 +188,7 @@ final class OutageDetector {
                     .filter(it -> it.equals(self) || owners.isCredible(it))
                     .forEach(holders::add);
         }
-        holders.removeAll(unheard);
+        holders.removeAll(facts.unheard());
         return ImmutableList.copyOf(holders);
     }
 

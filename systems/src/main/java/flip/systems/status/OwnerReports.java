@@ -1,5 +1,6 @@
 package flip.systems.status;
 
+import com.google.common.collect.Maps;
 import com.google.common.primitives.ImmutableLongArray;
 import flip.membership.MemberStatus;
 import flip.membership.protocol.Header;
@@ -132,6 +133,27 @@ public final class OwnerReports {
 
     public Plan plan() {
         return plan;
+    }
+
+    /** Returns whether {@link #about}, {@link #isAware} and {@link #isCredible} answer here as they do there. */
+    boolean answersLike(OwnerReports other) {
+        return plan.equals(other.plan) && statements().equals(other.statements());
+    }
+
+    /** What those answers need of a server. It has no moments, so it stays the same from one header to the next. */
+    private record Statement(
+            OverdueGroups overdue, Optional<Confirmation> confirmation, long actsOn, boolean isCredible) {}
+
+    private Map<ServerId, Statement> statements() {
+        return Maps.transformEntries(
+                owners,
+                (id, owner) -> new Statement(
+                        owner.header().overdueGroups(),
+                        owner.confirmation()
+                                .map(it -> new Confirmation(
+                                        it.epoch(), it.viewEpoch(), Moment.NEVER, it.leased(), it.except())),
+                        actsOn(owner.header()),
+                        isCredible(id, owner.header())));
     }
 
     /** Tells whether one of the owners of a group of {@link #plan} holds it. */

@@ -1,5 +1,6 @@
 package flip.systems.status;
 
+import com.google.common.base.Suppliers;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
@@ -17,17 +18,44 @@ import flip.systems.status.NodeStatus.SystemStatus;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
-/** Builds the systems' part of a {@link NodeStatus}: the plan, and what this server holds. */
+/**
+ * Builds the systems' part of a {@link NodeStatus}: the plan, and what this server holds. That visits every group, and
+ * the status is read each second, so the result is reused for as long as its inputs stay the same.
+ */
 final class SystemStatusBuilder {
 
-    private SystemStatusBuilder() {}
+    private final ReconcilerSnapshot snapshot;
+    private final OutageDetector.Facts facts;
+    private final OwnerReports owners;
+    private final Supplier<ImmutableSortedMap<String, SystemStatus>> systems;
+
+    SystemStatusBuilder(ReconcilerSnapshot snapshot, OutageDetector.Facts facts, OwnerReports owners) {
+        this.snapshot = snapshot;
+        this.facts = facts;
+        this.owners = owners;
+        systems = Suppliers.memoize(() -> of(snapshot, new OutageDetector(snapshot, facts, owners)));
+    }
+
+    /** Returns whether the other builder would build the same. */
+    boolean isLike(SystemStatusBuilder other) {
+        return snapshot.reconciliations() == other.snapshot.reconciliations()
+                && snapshot.plan().equals(other.snapshot.plan())
+                && facts.equals(other.facts)
+                && owners.answersLike(other.owners);
+    }
+
+    /** Any thread may call this. */
+    ImmutableSortedMap<String, SystemStatus> build() {
+        return systems.get();
+    }
 
     /**
      * Builds the status of all systems in the plan. A held datum that the plan does not have any more is a group of its
      * own, until it is released.
      */
-    static ImmutableSortedMap<String, SystemStatus> of(ReconcilerSnapshot snapshot, OutageDetector outages) {
+    private static ImmutableSortedMap<String, SystemStatus> of(ReconcilerSnapshot snapshot, OutageDetector outages) {
         Plan plan = snapshot.plan();
         Map<String, SystemSpec> specs = new TreeMap<>(plan.systems());
         Table<String, String, GroupStatus> groups = TreeBasedTable.create();

@@ -6,7 +6,9 @@ import com.google.common.collect.Lists;
 import com.google.common.collect.MultimapBuilder;
 import flip.agent.api.Timeline;
 import flip.agent.api.Timeline.State;
+import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.Datum;
@@ -19,6 +21,7 @@ import flip.systems.status.NodeStatus.GroupStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,6 +45,18 @@ public final class TimelineRecorder {
 
     private record SystemPast(String system, ImmutableList<Period> periods) {}
 
+    /**
+     * All that a sample depends on while no server is suspected. An idle node repeats the same objects, so comparing
+     * them visits no datum.
+     */
+    private record Inputs(
+            Map<String, NodeStatus.SystemStatus> systems,
+            ClusterSpec document,
+            View view,
+            List<Optional<ServerConditions>> unagreed,
+            List<AddressPings.Silence> silences) {}
+
+    private Optional<Inputs> sampled = Optional.empty();
     private Map<DatumName, ImmutableList<Period>> pasts = Map.of();
     private Instant sampledAt = Instant.EPOCH;
 
@@ -51,11 +66,33 @@ public final class TimelineRecorder {
     /** Adds the status of this time, and forgets the data that are no longer configured. */
     public synchronized void record(
             Instant time, NodeStatus status, ClusterSpec document, List<AddressPings.Silence> silences) {
-        ServiceFaults faults = new ServiceFaults(status, document.revision().isPaused(), silences);
         // If two samples are further apart than this, the agent has stalled, and anything may have happened meanwhile.
         boolean hasStalled = time.isAfter(sampledAt
                 .plus(SAMPLE_PERIOD)
                 .plus(document.configuration().timing().pingTimeout()));
+        Collection<NodeStatus.ServerStatus> servers = status.servers().values();
+        Optional<Inputs> inputs = Optional.of(new Inputs(
+                        status.systems(),
+                        document,
+                        status.view(),
+                        servers.stream().map(NodeStatus.ServerStatus::unagreed).toList(),
+                        silences))
+                .filter(_ ->
+                        servers.stream().noneMatch(it -> it.suspected() && it.state() == NodeStatus.AgreedState.UP));
+        if (hasStalled || inputs.isEmpty() || !inputs.equals(sampled)) {
+            extendPasts(time, status, document, silences, hasStalled);
+        }
+        sampled = inputs;
+        sampledAt = time;
+    }
+
+    private void extendPasts(
+            Instant time,
+            NodeStatus status,
+            ClusterSpec document,
+            List<AddressPings.Silence> silences,
+            boolean hasStalled) {
+        ServiceFaults faults = new ServiceFaults(status, document.revision().isPaused(), silences);
         Map<DatumName, ImmutableList<Period>> next = new LinkedHashMap<>();
         // Thousands of data change together, and then share one list.
         Map<ImmutableList<Period>, ImmutableList<Period>> shared = new HashMap<>();
@@ -81,7 +118,6 @@ public final class TimelineRecorder {
             described = Optional.empty();
         }
         pasts = next;
-        sampledAt = time;
     }
 
     /** Returns the past of all data. */

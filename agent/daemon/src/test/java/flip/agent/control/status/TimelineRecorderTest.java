@@ -6,6 +6,7 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
+import com.sun.management.ThreadMXBean;
 import flip.agent.config.AgreedSpecReader;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.ServerId;
@@ -20,22 +21,26 @@ import flip.systems.reconciler.OldConnections;
 import flip.systems.status.AddressPings;
 import flip.systems.status.NodeStatus;
 import flip.systems.status.NodeStatus.Outage;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** What b records of the job x, which belongs on a. */
 class TimelineRecorderTest {
     private static final ServerId A = new ServerId("a");
     private static final ServerId B = new ServerId("b");
-    private static final ClusterSpec PLAIN = new AgreedSpecReader(B).read("""
+    private static final String TEXT = """
             {"servers": {"a": {"ip": "127.0.0.1", "port": 1, "systems": ["job"]},
                          "b": {"ip": "127.0.0.1", "port": 2, "systems": ["job"]},
                          "c": {"ip": "127.0.0.1", "port": 3}},
              "cluster": {"system": {"job": {"alive": "up", "down": "down", "data": ["x"]}}}}
-            """);
+            """;
+    private static final ClusterSpec PLAIN = new AgreedSpecReader(B).read(TEXT);
 
     private final TimelineRecorder recorder = new TimelineRecorder();
     private ClusterSpec document = PLAIN;
@@ -107,6 +112,21 @@ class TimelineRecorderTest {
         assertThat(recorder.timelines()).isSameAs(first);
         sample(3, Outage.NONE, B);
         assertThat(periods()).containsExactly("1 HELD a", "3 HELD b");
+    }
+
+    @Test
+    void anIdleSampleDoesNoWorkForEachDatum() {
+        String data =
+                IntStream.range(0, 2000).mapToObj(it -> ", \"d" + it + "\"").collect(Collectors.joining());
+        document = new AgreedSpecReader(B).read(TEXT.replace("[\"x\"", "[\"x\"" + data));
+        sample(1, Outage.NONE, A);
+        sample(2, Outage.NONE, A);
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+
+        long before = threads.getCurrentThreadAllocatedBytes();
+        sample(3, Outage.NONE, A);
+
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(40_000);
     }
 
     private List<String> periods() {
