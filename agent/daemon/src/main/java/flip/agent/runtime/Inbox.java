@@ -9,6 +9,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -37,6 +38,7 @@ final class Inbox {
     private static final Duration BATCH_DELAY = Duration.ofMillis(5);
 
     private final EventLoop loop;
+    private final Executor pacer;
     private final Consumer<Event> node;
 
     // Only on the event loop.
@@ -47,8 +49,10 @@ final class Inbox {
     private int activeRuns;
     private boolean isScheduled;
 
-    Inbox(EventLoop loop, Consumer<Event> node) {
+    /** {@code pacer} runs each turn on the event loop, at once or after a short pause. */
+    Inbox(EventLoop loop, Executor pacer, Consumer<Event> node) {
         this.loop = loop;
+        this.pacer = pacer;
         this.node = node;
     }
 
@@ -96,7 +100,7 @@ final class Inbox {
         if (!isScheduled) {
             isScheduled = true;
             // A timer, not a task: the loop then reads its sockets first.
-            Future<?> _ = loop.schedule(this::turn, wait.toNanos(), TimeUnit.NANOSECONDS);
+            Future<?> _ = loop.schedule(() -> pacer.execute(this::turn), wait.toNanos(), TimeUnit.NANOSECONDS);
         }
     }
 

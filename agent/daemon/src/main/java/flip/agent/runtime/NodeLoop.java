@@ -76,6 +76,7 @@ public final class NodeLoop {
     private final SealedEndpoint endpoint;
     private final ServerAddresses addresses;
     private final DiskWriter disk;
+    private final WorkPacer pacer;
     private final Inbox inbox;
     private final NodeTimer timer;
     private final ClockJumpDetector clockJumpDetector;
@@ -132,13 +133,13 @@ public final class NodeLoop {
         clusterSpec = settings.clusterSpec();
 
         NodeInput input = new Input();
-        inbox = new Inbox(loop, event -> guarded(() -> deliver(event)));
+        pacer = new WorkPacer(System::nanoTime, task -> {
+            Future<?> _ = loop.schedule(task, WorkPacer.PAUSE.toNanos(), TimeUnit.NANOSECONDS);
+        });
+        inbox = new Inbox(loop, pacer, event -> guarded(() -> deliver(event)));
         timer = new NodeTimer(loop, clock, () -> guarded(this::tick));
         disk = new DiskWriter(
-                stateFile,
-                loop,
-                number -> guarded(() -> dispatch(new Event.Persisted(number))),
-                services.onFatalError());
+                stateFile, this::execute, number -> dispatch(new Event.Persisted(number)), services.onFatalError());
         clockJumpDetector = new ClockJumpDetector(clock, () -> execute(() -> dispatch(new Event.Ticked())));
         lease = new LeaseTracker(clock, node::leaseUntil);
         output = new TimeSlicedExecutor(System::nanoTime, task -> {
@@ -216,7 +217,7 @@ public final class NodeLoop {
 
     /** Runs a task on the event loop. Any thread may call this. */
     public void execute(Runnable task) {
-        loop.execute(() -> guarded(task));
+        loop.execute(() -> pacer.execute(() -> guarded(task)));
     }
 
     /** Passes an event ahead of the queue; false if no node runs. Only on the event loop. */
@@ -252,6 +253,8 @@ public final class NodeLoop {
     /** Cuts the node off from all events. Only on the event loop. */
     void stop() {
         stopped = true;
+        pacer.close();
+        loop.execute(pacer::resume);
         timer.cancel();
         snapshots.stop();
         clockJumpDetector.close();
@@ -364,6 +367,7 @@ public final class NodeLoop {
      * that nothing wakes any more.
      */
     private void guarded(Runnable task) {
+        long startNanos = System.nanoTime();
         try {
             try {
                 task.run();
@@ -380,6 +384,7 @@ public final class NodeLoop {
             stopped = true;
             services.onFatalError().accept(e);
         }
+        pacer.workedSince(startNanos);
     }
 
     private void tick() {

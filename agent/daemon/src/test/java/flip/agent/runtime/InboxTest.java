@@ -35,7 +35,7 @@ class InboxTest {
 
     private final EmbeddedChannel channel = new EmbeddedChannel();
     private final List<Event> told = new ArrayList<>();
-    private final Inbox inbox = new Inbox(channel.eventLoop(), told::add);
+    private final Inbox inbox = new Inbox(channel.eventLoop(), Runnable::run, told::add);
     private final SingleNodeFixture one;
 
     InboxTest(@TempDir Path folder) {
@@ -79,7 +79,7 @@ class InboxTest {
     void aTimerComesBetweenTwoBatches() {
         List<String> order = new ArrayList<>();
         EventLoop loop = channel.eventLoop();
-        Inbox slow = new Inbox(loop, event -> {
+        Inbox slow = new Inbox(loop, Runnable::run, event -> {
             order.add("batch of " + ((Event.Reported) event).reports().size());
             Future<?> _ = loop.schedule(() -> order.add("timer"), 0, TimeUnit.SECONDS);
         });
