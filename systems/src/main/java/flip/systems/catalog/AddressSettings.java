@@ -65,6 +65,11 @@ public record AddressSettings(
                         it -> it.getKey().substring(VARIABLE_PREFIX.length()), Map.Entry::getValue)));
     }
 
+    /** Returns {@link #kernelLease} of the variables of a script, without reading the other settings. */
+    public static boolean hasKernelLease(Map<String, String> environment) {
+        return "true".equals(environment.get(VARIABLE_PREFIX + "kernel_lease"));
+    }
+
     /** Returns a variable for each setting. */
     public ImmutableSortedMap<String, String> environment() {
         return variables(key -> true);

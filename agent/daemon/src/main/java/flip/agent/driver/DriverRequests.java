@@ -33,6 +33,9 @@ final class DriverRequests {
     private long number;
     private long dueNanos = System.nanoTime();
 
+    /** End of the pause after the last search, which a new request must not shorten. */
+    private long earliestNanos = dueNanos;
+
     /** Returns whether no run is waiting or being carried out. */
     boolean isIdle() {
         return waiting.isEmpty() && sent.values().stream().noneMatch(DriverRequest::isRun);
@@ -88,8 +91,9 @@ final class DriverRequests {
     }
 
     private void schedulePoll(ReplyDeadline limit) {
-        if (limit.nextPollNanos() - dueNanos < 0) {
-            dueNanos = limit.nextPollNanos();
+        long at = limit.nextPollNanos() - earliestNanos < 0 ? earliestNanos : limit.nextPollNanos();
+        if (at - dueNanos < 0) {
+            dueNanos = at;
         }
     }
 
@@ -155,6 +159,8 @@ final class DriverRequests {
             return Optional.empty();
         }
         dueNanos = nowNanos + IDLE_NANOS;
+        // Each of thousands of requests has its own deadline, and a search for each would stall the agent for seconds.
+        earliestNanos = nowNanos + (sent.size() + waiting.size()) * PAUSE_NANOS_PER_REQUEST;
         waiting.removeAll(each -> !expiredLimits(each, false, nowNanos).isEmpty())
                 .forEach(request -> request.failUnasked(problem));
         List<ReplyDeadline> expiredLimits = new ArrayList<>();
@@ -170,9 +176,6 @@ final class DriverRequests {
             expiredLimits.removeIf(limit -> limit.isAtOnce() && more.isPositive() && limit.spare(more, nowNanos));
             sent.values().forEach(request -> request.limits().forEach(this::schedulePoll));
         }
-        // Each of thousands of requests has its own deadline, and a search for each would stall the agent for seconds.
-        long earliest = nowNanos + (sent.size() + waiting.size()) * PAUSE_NANOS_PER_REQUEST;
-        dueNanos = dueNanos - earliest < 0 ? earliest : dueNanos;
         return expiredLimits.stream()
                 .max(Comparator.comparing(ReplyDeadline::isAtOnce))
                 .map(ReplyDeadline::replace);

@@ -1,5 +1,6 @@
 package flip.agent.driver;
 
+import flip.systems.catalog.AddressSettings;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Verb;
 import flip.systems.event.Run;
@@ -30,6 +31,9 @@ final class FallbackRelease {
 
     /** The last {@code alive} or {@code linger} of each datum that was not released since. */
     private final Map<DatumName, Run> maybeHeld = new LinkedHashMap<>();
+
+    /** Those of them that lack {@code kernel_lease}. A late driver is judged by this many times a second. */
+    private final Set<DatumName> withoutKernelLease = new HashSet<>();
 
     // Results since the last alive, or end of a process.
     private final Set<Target> tried = new HashSet<>();
@@ -89,12 +93,18 @@ final class FallbackRelease {
         if (run.verb() != Verb.DOWN) {
             forgetResults();
             maybeHeld.put(nameOf(run), run);
+            if (AddressSettings.hasKernelLease(run.environment())) {
+                withoutKernelLease.remove(nameOf(run));
+            } else {
+                withoutKernelLease.add(nameOf(run));
+            }
         }
     }
 
     void onSucceeded(Run run) {
         if (run.verb() == Verb.DOWN) {
             isIdle &= maybeHeld.remove(nameOf(run)) == null;
+            withoutKernelLease.remove(nameOf(run));
         }
     }
 
@@ -106,8 +116,7 @@ final class FallbackRelease {
 
     /** Returns whether the process may hold something, and all of that has {@code kernel_lease}. */
     boolean isAllUnderKernelLease() {
-        return !maybeHeld.isEmpty()
-                && maybeHeld.values().stream().allMatch(it -> it.settings().kernelLease());
+        return !maybeHeld.isEmpty() && withoutKernelLease.isEmpty();
     }
 
     int countMaybeHeld() {
@@ -164,7 +173,9 @@ final class FallbackRelease {
             batch.forEach(run -> tried.add(new Target(run)));
             for (Run run : gone.get()) {
                 released.add(new Target(run));
-                maybeHeld.remove(nameOf(run), run);
+                if (maybeHeld.remove(nameOf(run), run)) {
+                    withoutKernelLease.remove(nameOf(run));
+                }
             }
         }
     }
