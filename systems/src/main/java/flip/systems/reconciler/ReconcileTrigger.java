@@ -7,6 +7,7 @@ import flip.membership.protocol.Moment;
 import flip.systems.catalog.DatumName;
 import flip.systems.reconciler.MembershipSnapshot.Release;
 import flip.systems.reconciler.MembershipSnapshot.Rights;
+import java.time.Duration;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 
@@ -16,6 +17,12 @@ import java.util.TreeSet;
  * groups, and only a real change or a timer causes a full one.
  */
 final class ReconcileTrigger {
+    /** Pause between two checks for the news of other servers, for each group and each of those servers. */
+    private static final Duration PAUSE_PER_GROUP_AND_SERVER = Duration.ofNanos(20_000);
+
+    /** A shorter pause is left out, so that a small cluster acts on each report at once. */
+    private static final Duration MIN_PAUSE = Duration.ofMillis(20);
+
     /** Data whose runs ended, or that were lost, since the last reconciliation. */
     private final NavigableSet<DatumName> ended = new TreeSet<>();
 
@@ -27,6 +34,11 @@ final class ReconcileTrigger {
 
     /** End of a lease that was too short for an {@code alive}. A later one allows another try. */
     private Moment shortLease = Moment.FOREVER;
+
+    /** Whether something that a group may wait for has changed since the last full reconciliation. */
+    private boolean hasNews;
+
+    private Moment pausedUntil = Moment.NEVER;
 
     // Membership at the last reconciliation.
     private Rights rights = new Rights(false, false, Incarnation.NONE, 0);
@@ -46,13 +58,34 @@ final class ReconcileTrigger {
         changed = true;
     }
 
+    /**
+     * Notes what the other servers have reported. While several of them release thousands of groups, their reports come
+     * faster than a busy host can check all groups, and its pings would wait behind them until the lease is lost. So a
+     * report may have to wait for its check, which can delay an {@code alive}, but never allow one.
+     *
+     * @param cost how often a full check asks whether a server has released a group
+     */
+    void readNews(Moment now, MembershipSnapshot snapshot, long cost) {
+        hasNews = hasNews || (!done && isNews(snapshot));
+        if (hasNews && !pausedUntil.isAfter(now)) {
+            changed = true;
+            Duration pause = PAUSE_PER_GROUP_AND_SERVER.multipliedBy(cost);
+            pausedUntil = pause.compareTo(MIN_PAUSE) < 0 ? Moment.NEVER : now.plus(pause);
+        }
+    }
+
+    /** Lets the next report be checked at once. */
+    void endPause() {
+        pausedUntil = Moment.NEVER;
+    }
+
     boolean isNeeded(Moment now, MembershipSnapshot snapshot) {
         return !ended.isEmpty() || isFullRunNeeded(now, snapshot);
     }
 
     /** Returns whether all data must be checked, and not only those of ended runs. */
     boolean isFullRunNeeded(Moment now, MembershipSnapshot snapshot) {
-        return changed || !wakeAt.isAfter(now) || !snapshot.has(now, rights) || (!done && isNews(snapshot));
+        return changed || !wakeAt.isAfter(now) || !snapshot.has(now, rights);
     }
 
     /** Returns whether something has changed that a group may wait for. */
@@ -66,7 +99,8 @@ final class ReconcileTrigger {
     }
 
     /** Notes the beginning of a reconciliation, and returns the data of ended runs. */
-    ImmutableSet<DatumName> begin() {
+    ImmutableSet<DatumName> begin(boolean isFull) {
+        hasNews &= !isFull;
         ImmutableSet<DatumName> taken = ImmutableSet.copyOf(ended);
         ended.clear();
         changed = false;
@@ -89,6 +123,6 @@ final class ReconcileTrigger {
     }
 
     Moment wakeAt() {
-        return wakeAt;
+        return hasNews ? Moment.earlier(wakeAt, pausedUntil) : wakeAt;
     }
 }

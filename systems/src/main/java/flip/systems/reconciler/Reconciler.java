@@ -456,13 +456,19 @@ public final class Reconciler {
     /** Returns everything to be done now, in order; nothing when nothing can have changed. */
     public List<Action> reconcile(Moment now, MembershipSnapshot snapshot) {
         kept.update(now, snapshot.leaseUntil());
+        if (guards.isAnyOpen() || fences.isAnyOpen()) {
+            trigger.endPause(); // A report about a lost server may lengthen these waits, so it must not be late.
+        }
+        Plan plan = desiredState.plan();
+        trigger.readNews(now, snapshot, plan.groups().size() * (plan.serverCount() - 1L));
         // A report of progress changes nothing that a group waits for here, so it needs no full run.
         if (trigger.isNeeded(now, snapshot) || !settlement.wakeAt().isAfter(now)) {
             reconciliations++;
             if (unreleased.abandonConfirmed(now, pendingGroups)) {
                 trigger.change();
             }
-            reconcile(now, snapshot, trigger.isFullRunNeeded(now, snapshot), trigger.begin());
+            boolean isFull = trigger.isFullRunNeeded(now, snapshot);
+            reconcile(now, snapshot, isFull, trigger.begin(isFull));
             // The successor must hear where the old connections are before it hears that it may take the address.
             lingering.report(now);
             reportReleased(snapshot);
