@@ -14,15 +14,21 @@ final class BusyPair {
 
     private BusyPair() {}
 
-    /** Returns how many leases and drivers a first start, a drain and an undrain lose. */
-    static int countLosses(int addresses) {
+    /**
+     * Returns how many leases and drivers a first start, a drain and an undrain lose.
+     *
+     * @param isWeighted whether flip outweighs the busy processes about tenfold, as it does in flip.service. Each has a
+     *     session of its own, and Linux shares the processors between sessions by the niceness of their autogroup
+     */
+    static int countLosses(int addresses, boolean isWeighted) {
+        String loop = (isWeighted ? "echo 10 >/proc/self/autogroup; " : "") + "while :; do :; done";
         try (AddressPool pool = new AddressPool(2, addresses);
                 PoolAgents flip = new PoolAgents(pool, Repository.root(), false)) {
             for (int i = 0; i < BUSY_PROCESSES; i++) {
                 // They end with the client's namespace.
                 Daemon.start(
                         pool.lab().hosts().client(),
-                        List.of("sh", "-c", "while :; do :; done"),
+                        List.of("sh", "-c", loop),
                         Map.of(),
                         flip.agents().folder().resolve("busy.log"));
             }

@@ -53,7 +53,8 @@ public final class ManyAddresses implements Callable<Integer> {
             That can cost the lease, and the addresses are down until it returns. Give such a cluster a longer `ping_timeout`, and try a drain before you rely on it.
 
             Each figure is the median of %d runs, except that the losses are a sum over %d runs.
-            Each of those is a first start, a drain and an undrain, while four other processes keep the processors busy.""";
+            Each of those is a first start, a drain and an undrain, while four other processes keep the processors busy.
+            In the row *weighted*, flip has about ten times their share of the processors, as `flip.service` gives it.""";
 
     @Option(names = "--servers", paramLabel = "N", split = ",", description = "From 2 to 10. Default: 2,6.")
     private List<Integer> serverCounts = List.of(2, 6);
@@ -108,7 +109,10 @@ public final class ManyAddresses implements Callable<Integer> {
             }
         }
         if (busyRuns > 0 && serverCounts.contains(2)) {
-            addressCounts.stream().filter(it -> it > 2).forEach(it -> attempt(new Size(2, it), this::measureLosses));
+            for (int addresses : addressCounts.stream().filter(it -> it > 2).toList()) {
+                attempt(new Size(2, addresses), size -> measureLosses(size, true));
+                attempt(new Size(2, addresses), size -> measureLosses(size, false));
+            }
         }
         Scale.write(
                 PART, ABOUT.formatted(AddressPool.SAMPLE_SIZE, SETTLE_TIME.toSeconds(), runs, busyRuns), markdown());
@@ -166,11 +170,11 @@ public final class ManyAddresses implements Callable<Integer> {
         }
     }
 
-    private void measureLosses(Size size) {
+    private void measureLosses(Size size, boolean isWeighted) {
         int losses = IntStream.range(0, busyRuns)
-                .map(_ -> BusyPair.countLosses(size.addresses()))
+                .map(_ -> BusyPair.countLosses(size.addresses(), isWeighted))
                 .sum();
-        add("leases and drivers lost on a busy machine", size, "", losses);
+        add("leases and drivers lost: " + (isWeighted ? "weighted" : "unweighted"), size, "", losses);
     }
 
     private void measureGroups(Size size) {
