@@ -25,12 +25,12 @@ import flip.systems.reconciler.HoldingState;
 import flip.systems.status.OwnerReports;
 import flip.systems.status.OwnerReports.Confirmation;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -104,7 +104,15 @@ public final class FailoverTracker {
         evidence = new ServiceEvidence(node.ownerReports());
         reports = new DowntimeReports(self, listener);
         context = new OpenFailover.Context(
-                self, node, listener, () -> ++this.lastId, history, departures, evidence, reports, new TreeMap<>());
+                self,
+                node,
+                listener,
+                () -> ++this.lastId,
+                history,
+                departures,
+                evidence,
+                reports,
+                new LinkedHashMap<>());
     }
 
     /** Takes the notices of the latest steps. */

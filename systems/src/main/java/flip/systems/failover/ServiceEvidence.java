@@ -10,10 +10,10 @@ import flip.systems.placement.PlacedGroup;
 import flip.systems.status.OwnerReports;
 import flip.systems.status.OwnerReports.Confirmation;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -34,7 +34,7 @@ final class ServiceEvidence {
 
     private final ListMultimap<ServerId, Confirmation> byOwner =
             MultimapBuilder.treeKeys().arrayListValues().build();
-    private final Map<DataGroupName, FormerService> byGroup = new TreeMap<>();
+    private final Map<DataGroupName, FormerService> byGroup = new LinkedHashMap<>();
     private OwnerReports reports;
     private Moment validFrom = Moment.NEVER;
 

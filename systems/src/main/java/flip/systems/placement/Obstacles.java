@@ -29,7 +29,11 @@ public final class Obstacles {
      * ready if no further group would return to it.
      */
     public static ImmutableMap<ServerId, HealthCondition> conditions(SystemSpec spec, View view) {
-        Waits waits = waits(spec, view);
+        // Finding the waits visits each group, and they change only what is shown in these two cases.
+        boolean matters = spec.supervision().ownership().failback().isManual()
+                || spec.servers().stream()
+                        .anyMatch(it -> !Candidates.health(spec, view, it).ready());
+        Waits waits = matters ? waits(spec, view) : new Waits(Set.of(), Map.of());
         return Maps.toMap(
                 spec.servers(),
                 it -> shown(

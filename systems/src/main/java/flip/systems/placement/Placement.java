@@ -74,7 +74,12 @@ public final class Placement {
 
     /** Servers that should hold any group of the system. */
     public static ImmutableSet<ServerId> allOwners(SystemSpec spec, View view) {
-        return ImmutableSet.copyOf(Iterables.concat(of(spec, view).values()));
+        Placement placement = new Placement(spec, view);
+        ImmutableSet.Builder<ServerId> all = ImmutableSet.builder();
+        for (int at = 0; at < spec.groups().size(); at++) {
+            all.addAll(placement.owners(at));
+        }
+        return all.build();
     }
 
     /** Owners of the group with that index. */

@@ -5,13 +5,13 @@ import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.Maps;
 import flip.membership.protocol.Ownership;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
 import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ConfiguredDatum;
-import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.DataGroupName;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.HealthCheck;
@@ -31,7 +31,11 @@ public final class Plan {
     private final ImmutableSet<ServerId> servers;
     private final Revision revision;
     private final ImmutableSortedMap<String, SystemSpec> systems;
-    private final ImmutableSortedMap<DataGroupName, PlacedGroup> groups;
+
+    /** In the order of their names, but hashed, because each step of a large move looks up thousands. */
+    private final ImmutableMap<DataGroupName, PlacedGroup> groups;
+
+    private final ImmutableListMultimap<String, PlacedGroup> bySystem;
 
     /** Groups by the id of a datum. Two systems may have data with the same id. */
     private final ImmutableListMultimap<String, PlacedGroup> byDatum;
@@ -65,16 +69,15 @@ public final class Plan {
                 .flatMap(it -> it.supervision().ownership().follow().stream())
                 .collect(ImmutableSet.toImmutableSet());
         String text = clusterSpec.configuration().text();
-        ImmutableSortedMap.Builder<DataGroupName, PlacedGroup> all = ImmutableSortedMap.naturalOrder();
+        ImmutableListMultimap.Builder<String, PlacedGroup> all = ImmutableListMultimap.builder();
         for (SystemSpec spec : systems.values()) {
-            ImmutableSortedMap<String, ImmutableList<ServerId>> owners = Placement.of(spec, view);
-            for (DataGroup group : spec.groups()) {
-                PlacedGroup placed =
-                        new PlacedGroup(text, spec, group, Objects.requireNonNull(owners.get(group.name())));
-                all.put(placed.name(), placed);
+            Placement placement = new Placement(spec, view);
+            for (int at = 0; at < spec.groups().size(); at++) {
+                all.put(spec.name(), new PlacedGroup(text, spec, spec.groups().get(at), placement.owners(at)));
             }
         }
-        groups = all.buildOrThrow();
+        bySystem = all.build();
+        groups = Maps.uniqueIndex(bySystem.values(), PlacedGroup::name);
         ImmutableMap.Builder<DataGroupName, Integer> positions = ImmutableMap.builderWithExpectedSize(groups.size());
         int position = 0;
         for (DataGroupName name : groups.keySet()) {
@@ -141,7 +144,8 @@ public final class Plan {
         return systems;
     }
 
-    public ImmutableSortedMap<DataGroupName, PlacedGroup> groups() {
+    /** All groups, by system name, then group name. */
+    public ImmutableMap<DataGroupName, PlacedGroup> groups() {
         return groups;
     }
 
@@ -176,8 +180,7 @@ public final class Plan {
 
     /** Groups of one system. */
     public Stream<PlacedGroup> groups(String system) {
-        return groups.tailMap(new DataGroupName(system, "")).values().stream()
-                .takeWhile(placed -> placed.spec().name().equals(system));
+        return bySystem.get(system).stream();
     }
 
     /** Servers that should hold any datum of a system. */

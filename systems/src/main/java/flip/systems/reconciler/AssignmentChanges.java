@@ -1,6 +1,7 @@
 package flip.systems.reconciler;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.MultimapBuilder;
@@ -22,9 +23,12 @@ import flip.systems.placement.PlacedGroup;
 import flip.systems.placement.Plan;
 import flip.systems.placement.Reassignment;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * Makes the notices for what a new plan changes, above all for the groups that it moves. A group that is no longer
@@ -36,19 +40,44 @@ final class AssignmentChanges {
 
     private record Move(String system, ImmutableList<ServerId> from, ImmutableList<ServerId> to, String cause) {}
 
+    /** All that the cause of a move depends on, unless an exclusion or a failback names the group. */
+    private record Circumstances(
+            String system, List<ServerId> from, List<ServerId> to, List<Order> formerOrders, List<Order> orders) {}
+
     static List<Action> between(Plan before, Plan after) {
+        // Thousands of groups move for the same cause, and working it out for each would delay the takeover.
+        Map<Circumstances, Move> alike = new LinkedHashMap<>();
+        boolean isAnyExcluded = !before.view().exclusions().isEmpty()
+                || !after.view().exclusions().isEmpty();
+        Set<String> uniform = isAnyExcluded
+                ? Set.of()
+                : ImmutableSet.copyOf(Sets.filter(
+                        after.systemNames(),
+                        it -> after.revision()
+                                .failbacksSince(before.revision(), it)
+                                .groups()
+                                .isEmpty()));
         ListMultimap<Move, PlacedGroup> moves =
                 MultimapBuilder.linkedHashKeys().arrayListValues().build();
         for (PlacedGroup placed : after.groups().values()) {
             PlacedGroup former = before.groups().get(placed.name());
             ImmutableList<ServerId> previous = former == null ? ImmutableList.of() : former.owners();
             if (!placed.owners().equals(previous)) {
+                String system = placed.spec().name();
+                Supplier<Move> move =
+                        () -> new Move(system, previous, placed.owners(), cause(before, after, placed, previous));
+                List<Order> formerOrders =
+                        former == null ? List.of() : former.group().orders();
+                Circumstances key = new Circumstances(
+                        system,
+                        previous,
+                        placed.owners(),
+                        formerOrders,
+                        placed.group().orders());
                 moves.put(
-                        new Move(
-                                placed.spec().name(),
-                                previous,
-                                placed.owners(),
-                                cause(before, after, placed, previous)),
+                        uniform.contains(system) && former != null
+                                ? alike.computeIfAbsent(key, _ -> move.get())
+                                : move.get(),
                         placed);
             }
         }

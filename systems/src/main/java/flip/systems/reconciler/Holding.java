@@ -225,6 +225,16 @@ public final class Holding {
         known.forEach(variant -> variants.add(variant.releasesLike(newest) ? variant.rememberedBy(newest) : variant));
     }
 
+    /** Returns whether all variants are from the configuration with this text. */
+    boolean isConfiguredBy(String text) {
+        for (ConfiguredDatum variant : variants) {
+            if (!variant.configurationText().equals(text)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /** Notes the start of {@code alive}, under a lease until that moment. */
     void startAlive(ConfiguredDatum configuredDatum, long run, Moment leaseUntil) {
         if (!canAcquire(configuredDatum)) {

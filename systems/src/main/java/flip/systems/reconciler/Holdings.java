@@ -219,6 +219,7 @@ public final class Holdings {
      */
     void planned(Plan plan) {
         followRenamedGroups(plan);
+        String text = plan.clusterSpec().configuration().text();
         Set<String> kept = new TreeSet<>();
         if (configurationTexts.elementSet().size() >= MAX_FORMER_CONFIGS) {
             all().stream()
@@ -229,7 +230,9 @@ public final class Holdings {
                     .forEach(held -> kept.add(held.configurationText()));
         }
         for (Holding holding : all()) {
-            if (holding.variants().stream().noneMatch(it -> kept.contains(it.configurationText()))) {
+            // Most views, such as that of a failover, have the configuration that the holding already names.
+            if (!holding.isConfiguredBy(text)
+                    && holding.variants().stream().noneMatch(it -> kept.contains(it.configurationText()))) {
                 unindex(holding);
                 plan.configured(holding.name()).ifPresent(holding::configured);
                 index(holding);

@@ -109,6 +109,11 @@ public final class ServedAddresses {
                 : Evidence.ARP;
     }
 
+    /** Returns how many addresses {@link #refresh} has to look up. */
+    public int countUnseen() {
+        return unseen.size();
+    }
+
     public Memory memory() {
         return memory;
     }

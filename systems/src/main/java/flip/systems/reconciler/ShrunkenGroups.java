@@ -44,6 +44,9 @@ final class ShrunkenGroups {
     /** Takes the plan from before a change of the configuration. */
     void revised(Plan before) {
         for (PlacedGroup former : before.ours()) {
+            if (former.group().data().size() == 1) {
+                continue; // It stays or leaves as a whole.
+            }
             List<DatumName> data = names(former);
             // A datum that has just joined the group stays, too, because its alive may run before the down.
             note(

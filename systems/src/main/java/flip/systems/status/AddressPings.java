@@ -2,8 +2,6 @@ package flip.systems.status;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Maps;
-import com.google.common.collect.Table;
-import com.google.common.collect.TreeBasedTable;
 import flip.membership.protocol.Message.PingReport;
 import flip.membership.protocol.Message.PingResult;
 import flip.membership.protocol.Message.PingResult.Verdict;
@@ -93,7 +91,6 @@ public final class AddressPings {
     private static final class Target {
         final DatumName datum;
         final ServerId owner;
-        final long digest;
         final Moment countsFrom;
         List<ServerId> observers = List.of();
         boolean hasAnswered;
@@ -109,8 +106,11 @@ public final class AddressPings {
         Target(Moment now, DatumName datum, ServerId owner) {
             this.datum = datum;
             this.owner = owner;
-            digest = Wire.digest(datum + " " + owner);
             countsFrom = now.plus(MOVE_GRACE);
+        }
+
+        long digest() {
+            return Wire.digest(datum + " " + owner);
         }
 
         Verdict verdict() {
@@ -130,8 +130,11 @@ public final class AddressPings {
     /** Observed addresses that have missed a ping. */
     private final Set<Target> suspects = new LinkedHashSet<>();
 
-    private Map<DatumName, Target> targets = new TreeMap<>();
-    private Map<Long, Target> byDigest = new TreeMap<>();
+    private Map<DatumName, Target> targets = Map.of();
+
+    /** Filled only once a report names an address, because thousands of digests would delay each takeover. */
+    private final Map<Long, Target> byDigest = new LinkedHashMap<>();
+
     private List<Target> observed = List.of();
     private int next;
     private boolean isSuspectsTurn;
@@ -149,10 +152,10 @@ public final class AddressPings {
      */
     public void planned(Moment now, Plan plan, Collection<DatumName> addresses) {
         Map<DatumName, Target> former = targets;
-        targets = new TreeMap<>();
-        byDigest = new TreeMap<>();
+        targets = LinkedHashMap.newLinkedHashMap(addresses.size());
+        byDigest.clear();
         observed = new ArrayList<>();
-        Table<String, ServerId, List<ServerId>> observers = TreeBasedTable.create();
+        Map<String, Map<ServerId, List<ServerId>>> observers = new TreeMap<>();
         for (DatumName datum : addresses) {
             Optional<PlacedGroup> placed = plan.find(datum);
             Target before = former.get(datum);
@@ -171,13 +174,12 @@ public final class AddressPings {
             target.hasAnswered = before != null && before.hasAnswered && (target == before || !before.isInherited);
             target.observers = isObservable
                     ? observers
-                            .row(datum.system())
+                            .computeIfAbsent(datum.system(), _ -> new TreeMap<>())
                             .computeIfAbsent(
                                     owner,
                                     it -> observers(plan.view(), placed.get().spec(), it))
                     : List.of();
             targets.put(datum, target);
-            byDigest.put(target.digest, target);
             if (target.observers.contains(self)) {
                 observed.add(target);
             } else {
@@ -247,9 +249,15 @@ public final class AddressPings {
         Map<Long, Verdict> verdicts = new LinkedHashMap<>();
         report.results().forEach(it -> verdicts.put(it.target(), it.verdict()));
         reports.put(from, new Received(verdicts, now.plus(REPORT_RETENTION)));
-        verdicts.forEach((digest, verdict) -> Optional.ofNullable(byDigest.get(digest))
-                .filter(it -> it.observers.contains(self))
-                .ifPresent(it -> inherit(it, verdict)));
+        verdicts.forEach((digest, verdict) ->
+                find(digest).filter(it -> it.observers.contains(self)).ifPresent(it -> inherit(it, verdict)));
+    }
+
+    private Optional<Target> find(long digest) {
+        if (byDigest.isEmpty()) {
+            targets.values().forEach(it -> byDigest.put(it.digest(), it));
+        }
+        return Optional.ofNullable(byDigest.get(digest));
     }
 
     private void inherit(Target target, Verdict ofOther) {
@@ -281,7 +289,7 @@ public final class AddressPings {
         PingReport report = new PingReport(reportedSilent(now)
                 .filter(it -> it.observers.contains(self))
                 .limit(PingReport.MAX_RESULTS)
-                .map(it -> new PingResult(it.digest, it.verdict()))
+                .map(it -> new PingResult(it.digest(), it.verdict()))
                 .collect(ImmutableList.toImmutableList()));
         if (report.equals(lastReport)
                 && (report.results().isEmpty() || reportedAt.plus(PERIOD).isAfter(now))) {
@@ -297,7 +305,7 @@ public final class AddressPings {
         Stream<Target> reported = reports.values().stream()
                 .filter(it -> !it.until().isBefore(now))
                 .flatMap(it -> Maps.filterValues(it.verdicts(), Verdict.SILENT::equals).keySet().stream())
-                .flatMap(digest -> Stream.ofNullable(byDigest.get(digest)));
+                .flatMap(digest -> find(digest).stream());
         return Stream.concat(suspects.stream().filter(it -> it.verdict() == Verdict.SILENT), reported)
                 .distinct();
     }
@@ -325,6 +333,6 @@ public final class AddressPings {
         Received report = reports.get(observer);
         return report == null || report.until().isBefore(now)
                 ? Verdict.ANSWERS
-                : report.verdicts().getOrDefault(target.digest, Verdict.ANSWERS);
+                : report.verdicts().getOrDefault(target.digest(), Verdict.ANSWERS);
     }
 }

@@ -1,8 +1,10 @@
 package flip.agent.host;
 
+import com.google.common.collect.ImmutableSet;
 import flip.agent.config.value.WatchedAddresses;
 import flip.agent.os.IpAddress;
 import flip.agent.os.Threads;
+import flip.membership.protocol.ConfigVersion;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
@@ -30,6 +32,12 @@ public final class DuplicateAddressDetector {
     /** Java repeats the ping after each second, so one lost packet does not hide a machine. */
     private static final Duration PING_TIMEOUT = Duration.ofSeconds(2);
 
+    /** Up to this many addresses are looked up at each {@link #refresh}. */
+    private static final int FEW_ADDRESSES = 100;
+
+    /** Pause between two looks, for each further address. Thousands would otherwise take the time of their start. */
+    private static final Duration PAUSE_PER_ADDRESS = Duration.ofNanos(100_000);
+
     private static final Logger log = LoggerFactory.getLogger(DuplicateAddressDetector.class);
 
     private final AddressWatch watch;
@@ -37,6 +45,9 @@ public final class DuplicateAddressDetector {
     private final LongSupplier clusterId;
     private final UnaryOperator<Set<DatumName>> held;
     private Map<String, SystemSpec> systems = Map.of();
+    private Optional<ConfigVersion> file = Optional.empty();
+    private ImmutableSet<DatumName> addresses = ImmutableSet.of();
+    private long nextRefreshNanos = System.nanoTime();
 
     /**
      * Makes a detector, which probes nothing until a cluster spec is in force.
@@ -53,14 +64,21 @@ public final class DuplicateAddressDetector {
 
     /** Takes the cluster spec that is in force now. */
     public void use(ClusterSpec inForce) {
-        served.use(inForce.configuration(), WatchedAddresses.yielding(inForce));
+        // A drain is a new revision with the same addresses.
+        if (!file.equals(Optional.of(inForce.configuration().file()))) {
+            file = Optional.of(inForce.configuration().file());
+            addresses = WatchedAddresses.yielding(inForce);
+        }
+        served.use(inForce.configuration(), addresses);
         systems = inForce.systems();
     }
 
     /** Stops probing the addresses that a server holds by now. */
     public void refresh() {
-        if (!systems.isEmpty()) {
+        long now = System.nanoTime();
+        if (!systems.isEmpty() && now - nextRefreshNanos >= 0) {
             served.refresh(clusterId.getAsLong(), held);
+            nextRefreshNanos = now + (served.countUnseen() - FEW_ADDRESSES) * PAUSE_PER_ADDRESS.toNanos();
         }
     }
 
