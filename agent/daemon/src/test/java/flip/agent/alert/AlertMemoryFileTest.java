@@ -50,9 +50,12 @@ class AlertMemoryFileTest {
 
     @Test
     void theFileOfEachReleaseIsRead() {
-        assertThat(Release.having("alerts.json"))
-                .allSatisfy(it ->
-                        assertThat(new AlertMemoryFile(it.folder()).read()).isEqualTo(stored("")));
+        for (Release release : Release.having("alerts.json")) {
+            // The file has had a key since 3.0.
+            Stored expected = release.folder().endsWith("1.1") ? stored("") : STORED;
+
+            assertThat(new AlertMemoryFile(release.folder()).read()).isEqualTo(expected);
+        }
     }
 
     @ParameterizedTest

@@ -12,6 +12,7 @@ import flip.agent.api.ElectionReport;
 import flip.agent.api.EventRecord;
 import flip.agent.api.Explanation;
 import flip.agent.api.Failover;
+import flip.agent.api.IncidentReport;
 import flip.agent.api.KeyReport;
 import flip.agent.api.PlanPreview;
 import flip.agent.api.RecoveryReport;
@@ -41,6 +42,7 @@ class ApiCompatibilityTest {
                 Map.entry("elections", through(ElectionReport.class)),
                 Map.entry("events", through(EventRecord[].class)),
                 Map.entry("failovers", through(Failover[].class)),
+                Map.entry("incidents", through(IncidentReport[].class)),
                 Map.entry("explain", through(Explanation.class)),
                 Map.entry("orders", through(CommandResponse.class)),
                 Map.entry("keys", through(KeyReport.class)),
