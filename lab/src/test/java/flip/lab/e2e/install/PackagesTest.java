@@ -102,7 +102,7 @@ class PackagesTest {
         }
         Guide install = guide("start/install.md").replace(VERSION, PREVIOUS_VERSION);
         install.follow("Install the .deb");
-        startCluster(install);
+        startCluster(guide("guides/witness.md"));
         web1.run("flip data add 10.0.0.51; flip drain web1; flip undrain web1; flip wait --healthy");
         String configuration = web1.run("flip config");
         Guide upgrade = guide("guides/upgrade.md").replace(SPARE_CHECK, "flip status | grep 'tolerates [1-9]'");
@@ -280,14 +280,16 @@ class PackagesTest {
                         .lines())
                 .containsExactlyInAnyOrder("inactive", "disabled");
 
-        startCluster(guide);
+        startCluster(guide("guides/witness.md"));
         assertAllRun(VERSION);
     }
 
+    /** Follows the two blocks one by one, because the files of the stand-in for scp must reach web2 in between. */
     private void startCluster(Guide guide) {
-        guide.follow("Write the configuration");
+        guide.replace("# on web1, web2\n", "").follow("Start the pair");
         Command.run("cp", "-r", rootOf(web1) + "/run/scp/root@10.0.0.2:/etc", rootOf(web2) + "/");
-        guide.follow("Start the cluster");
+        guide.replace("# on web1\n", "").follow("Start the pair");
+        web1.run("flip wait --healthy");
         web1.awaitSuccess(HAS_ADDRESS);
     }
 
