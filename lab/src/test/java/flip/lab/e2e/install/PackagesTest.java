@@ -34,7 +34,6 @@ class PackagesTest {
     private static final String FOLDER = "/run/example";
     private static final String SCP = "#!/bin/sh\nmkdir -p \"/run/scp/$3\" && cp \"$1\" \"$2\" \"/run/scp/$3\"";
     private static final String AGENT = "systemctl show --value -p MainPID flip";
-    private static final String SPARE_CHECK = "flip plan --down \"$(hostname)\" --check";
     private static final String HAS_ADDRESS = "ip -o address | grep 10.0.0.50";
 
     /** Lists what has flip in its name, but for the files of this test. */
@@ -47,6 +46,21 @@ class PackagesTest {
 
     /** Notes the installed version whenever the agent has ended. */
     private static final String RECORD_STOPS = "[Service]\nExecStopPost=+/bin/sh -c 'flip --version >>/run/stops'";
+
+    private static final String START_WORKER = """
+            #!/bin/sh -e
+            [ -e /run/worker.on ] || echo "$(date +%s%N) $FLIP_SERVER starts" >>/run/worker.log
+            touch /run/worker.on
+            """;
+
+    /** Takes a while, so that a takeover which does not wait for it shows in the log. */
+    private static final String STOP_WORKER = """
+            #!/bin/sh -e
+            [ -e /run/worker.on ] || exit 0
+            sleep 1
+            echo "$(date +%s%N) $FLIP_SERVER stops" >>/run/worker.log
+            rm /run/worker.on
+            """;
 
     @RegisterExtension
     private final SystemdHost web1 = SystemdHost.withoutFlip();
@@ -100,31 +114,82 @@ class PackagesTest {
             host.run("mkdir " + FOLDER);
             Command.run("cp", previous.toString(), Packages.deb().toString(), rootOf(host) + FOLDER);
         }
-        Guide install = guide("start/install.md").replace(VERSION, PREVIOUS_VERSION);
-        install.follow("Install the .deb");
-        startCluster(guide("guides/witness.md"));
-        web1.run("flip data add 10.0.0.51; flip drain web1; flip undrain web1; flip wait --healthy");
+        guide("start/install.md").replace(VERSION, PREVIOUS_VERSION).follow("Install the .deb");
+        // The many starts of Java would make agents with the default timings lose their leases on a busy machine.
+        startCluster(guide("guides/witness.md").replace("flip init ", "flip init --profile vm "));
+        addWorker();
+        web1.run("flip data add ip 10.0.0.51");
+        assertThatEachServerCanTakeEverything();
         String configuration = web1.run("flip config");
-        Guide upgrade = guide("guides/upgrade.md").replace(SPARE_CHECK, "flip status | grep 'tolerates [1-9]'");
+        Guide upgrade = guide("guides/upgrade.md");
         List<String> eventsBefore = events(web1);
 
-        upgrade.follow("Upgrade the .deb");
+        upgrade.replace("# on web2, web1", "# on web2").follow("Upgrade the .deb");
+
+        assertRuns(web1, PREVIOUS_VERSION);
+        assertRuns(web2, VERSION);
+        assertThatEachServerCanTakeEverything();
+
+        upgrade.replace("# on web2, web1", "# on web1").follow("Upgrade the .deb");
 
         assertAllRun(VERSION);
         assertThat(web1.run("flip config")).isEqualTo(configuration);
         assertThat(events(web1)).startsWith(eventsBefore.toArray(String[]::new));
-        web1.run("flip wait --healthy; " + SPARE_CHECK);
+        assertThatEachServerCanTakeEverything();
         List<String> eventsAfter = events(web1);
 
-        upgrade.follow("Go back");
+        upgrade.replace("# on web1, web2", "# on web1").follow("Go back");
+
+        assertRuns(web1, PREVIOUS_VERSION);
+        assertRuns(web2, VERSION);
+        assertThatEachServerCanTakeEverything();
+
+        upgrade.replace("# on web1, web2", "# on web2").follow("Go back");
 
         assertAllRun(PREVIOUS_VERSION);
         assertThat(web1.run("flip config")).isEqualTo(configuration);
         assertThat(events(web1)).startsWith(eventsAfter.toArray(String[]::new));
-        web1.run("flip wait --healthy");
-        assertThat(web1.run("ip -o address") + web2.run("ip -o address"))
-                .containsOnlyOnce("10.0.0.50")
-                .containsOnlyOnce("10.0.0.51");
+        assertThatEachServerCanTakeEverything();
+        assertThatTheWorkerNeverRanTwice();
+    }
+
+    /** Adds a system of scripts that leaves every setting at its default, which may differ between the releases. */
+    private void addWorker() {
+        for (SystemdHost host : servers) {
+            host.run("mkdir -p /etc/flip/scripts");
+            host.write("/etc/flip/scripts/start_worker", START_WORKER);
+            host.write("/etc/flip/scripts/stop_worker", STOP_WORKER);
+            host.run("""
+                    chmod 755 /etc/flip/scripts/*
+                    sed -i -e 's/"systems": \\["ip"/&, "worker"/' \\
+                        -e 's/"system": {/& "worker": {"data": ["mail"], "alive": "start_worker", "down": "stop_worker"},/' \\
+                        /etc/flip/flip.json
+                    """);
+        }
+        web1.run("flip apply --yes");
+    }
+
+    /** Drains each server in turn, and looks on the hosts themselves where the addresses and the worker are. */
+    private void assertThatEachServerCanTakeEverything() {
+        for (SystemdHost drained : servers) {
+            SystemdHost other = drained.equals(web1) ? web2 : web1;
+
+            drained.run("flip wait --healthy; flip drain $(hostname)");
+
+            assertThat(other.run("ip -o address; ls /run")).contains("10.0.0.50", "10.0.0.51", "worker.on");
+            assertThat(drained.run("ip -o address; ls /run")).doesNotContain("10.0.0.50", "10.0.0.51", "worker.on");
+            drained.run("flip undrain $(hostname); flip wait --healthy");
+        }
+    }
+
+    /** The hosts share one clock, so their logs can be merged. */
+    private void assertThatTheWorkerNeverRanTwice() {
+        List<String> log = servers.stream()
+                .flatMap(host -> host.run("cat /run/worker.log").lines())
+                .sorted()
+                .map(line -> line.substring(line.indexOf(' ') + 1))
+                .toList();
+        assertThat(String.join(" ", log)).matches("((web[12]) starts \\2 stops )+web[12] starts");
     }
 
     /** Returns the time and the code of each event in the journal. */
@@ -330,10 +395,12 @@ class PackagesTest {
     }
 
     private void assertAllRun(String version) {
-        for (SystemdHost host : servers) {
-            assertThat(host.run("curl -fsS http://127.0.0.1:2280/metrics"))
-                    .contains("flip_build_info{version=\"" + version + "\"}", "jvm_memory");
-        }
+        servers.forEach(host -> assertRuns(host, version));
+    }
+
+    private static void assertRuns(SystemdHost host, String version) {
+        assertThat(host.run("curl -fsS http://127.0.0.1:2280/metrics"))
+                .contains("flip_build_info{version=\"" + version + "\"}", "jvm_memory");
     }
 
     /** The guide upgrades the previous release to this one. The test upgrades this build to a later one instead. */
