@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 final class BusyPair {
     private static final int BUSY_PROCESSES = 4;
     private static final Pattern LOSS =
-            Pattern.compile("no lease: this server cannot|driver ip_driver (does not answer|has ended)");
+            Pattern.compile("no lease: this server cannot|ERROR driver ip_driver (does not answer|has ended)");
 
     private BusyPair() {}
 
