@@ -11,10 +11,13 @@ import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.Datum;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.event.Event;
 import flip.systems.event.RunOutcome;
 import flip.systems.placement.Move;
+import flip.systems.reconciler.HoldingState;
+import flip.systems.status.NodeStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -59,6 +62,26 @@ class HeldAfterChangeTest {
         assertThat(b.held(Set.of(ADDED))).isEmpty();
     }
 
+    @Test
+    void aGroupThatHasFailedElsewhereIsNoOutageWhileItGoesOnWithoutAnAddedAddress() {
+        OperatedCluster cluster = new OperatedCluster(on(List.of("b", "a"), Given.group("web", "old")));
+        NodeCluster.TestNode a = cluster.all.testNode("a");
+        NodeCluster.TestNode b = cluster.all.testNode("b");
+        b.runOutcomes.put("alive old", FAILED);
+        b.step(new Event.Reported(ImmutableList.of(new Event.Lost("ip", "old", Step.SCRIPTS, "it is gone"))));
+        cluster.all.until(() -> a.node().stateOf(OLD) == HoldingState.ALIVE);
+        a.runOutcomes.put("alive added", FAILED);
+        cluster.configure(on(List.of("b", "a"), Given.group("web", "old", "added")));
+
+        cluster.configure(onA(Given.group("web", "old", "added")));
+        cluster.all.until(() -> a.node().view().exclusions().isEmpty());
+
+        assertThat(a.status().systems().values())
+                .flatMap(it -> it.groups().values())
+                .extracting("outage")
+                .containsExactly(NodeStatus.Outage.NONE);
+    }
+
     @ParameterizedTest
     @CsvSource({"job, a", "job, b", "script, a", "script, b"})
     void aResumeEndsOnlyOnceTheNewSettingsAreInUse(String kind, String asked) {
@@ -101,6 +124,10 @@ class HeldAfterChangeTest {
     }
 
     private static SystemSpec onA(DataGroup group) {
-        return OperatedCluster.scripted(Given.spec(SystemSpec.Kind.SHARD, List.of("a"), List.of(group)));
+        return on(List.of("a"), group);
+    }
+
+    private static SystemSpec on(List<String> servers, DataGroup group) {
+        return OperatedCluster.scripted(Given.spec(SystemSpec.Kind.SHARD, servers, List.of(group)));
     }
 }

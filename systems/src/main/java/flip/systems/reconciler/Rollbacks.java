@@ -125,7 +125,7 @@ public final class Rollbacks {
     }
 
     /** Returns whether an added datum has failed, and has not been acquired since. */
-    boolean hasFailedToAdd(DatumName name) {
+    public boolean hasFailedToAdd(DatumName name) {
         return failedToAdd.contains(name);
     }
 

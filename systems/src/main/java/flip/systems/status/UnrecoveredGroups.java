@@ -60,6 +60,7 @@ final class UnrecoveredGroups {
 
     private boolean isHeld(PlacedGroup placed, OwnerReports owners) {
         return placed.configuredData().stream()
+                        .filter(it -> !reconciler.rollbacks().hasFailedToAdd(it.name()))
                         .allMatch(it -> reconciler.holdings().state(it.name()) == HoldingState.ALIVE)
                 || placed.owners().stream().anyMatch(it -> owners.about(it, placed) == OwnerReports.Answer.HELD);
     }
