@@ -19,7 +19,7 @@ final class HeapMonitor {
     /** Part of the heap in use at which the handover begins. */
     private static final double HANDOVER_THRESHOLD = 0.7;
 
-    /** Part at which the process ends at once. Java struggles from 0.85 on. */
+    /** Part at which the process ends at once. Java struggles from 0.9 on. */
     private static final double HALT_THRESHOLD = 0.8;
 
     /** Waits until the agent has ended, and then runs its arguments. */
