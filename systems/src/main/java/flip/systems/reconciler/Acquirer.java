@@ -285,6 +285,10 @@ final class Acquirer {
         return missing.isEmpty();
     }
 
+    int countMissing() {
+        return missing.size();
+    }
+
     /** Returns whether a group was missing at the last check, apart from newly added data that have failed. */
     boolean isAnyMissing() {
         return !missingSince.isEmpty();

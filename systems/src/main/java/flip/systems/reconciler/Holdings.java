@@ -469,6 +469,10 @@ public final class Holdings {
         return !toBeReleased.isEmpty();
     }
 
+    int countToBeReleased() {
+        return toBeReleased.size();
+    }
+
     /** Resource agents of the held data. */
     Set<ResourceAgent> resourceAgents() {
         return resourceAgents.elementSet();

@@ -1,5 +1,6 @@
 package flip.systems.reconciler;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
 import flip.membership.protocol.Incarnation;
@@ -17,11 +18,14 @@ import java.util.TreeSet;
  * groups, and only a real change or a timer causes a full one.
  */
 final class ReconcileTrigger {
-    /** Pause between two checks for the news of other servers, for each group and each of those servers. */
+    /** Pause between two checks for the news of other servers, for each waiting group and each of those servers. */
     private static final Duration PAUSE_PER_GROUP_AND_SERVER = Duration.ofNanos(20_000);
 
     /** A shorter pause is left out, so that a small cluster acts on each report at once. */
     private static final Duration MIN_PAUSE = Duration.ofMillis(20);
+
+    /** An address may be on no server for the length of a pause. */
+    private static final Duration MAX_PAUSE = Duration.ofMillis(500);
 
     /** Data whose runs ended, or that were lost, since the last reconciliation. */
     private final NavigableSet<DatumName> ended = new TreeSet<>();
@@ -61,15 +65,15 @@ final class ReconcileTrigger {
     /**
      * Notes what the other servers have reported. While several of them release thousands of groups, their reports come
      * faster than a busy host can check all groups, and its pings would wait behind them until the lease is lost. So a
-     * report may have to wait for its check, which can delay an {@code alive}, but never allow one.
+     * report may have to wait for its check, which can delay a handover, but never allow one.
      *
-     * @param cost how often a full check asks whether a server has released a group
+     * @param cost the number of groups that wait to be acquired or released, times that of the other servers
      */
     void readNews(Moment now, MembershipSnapshot snapshot, long cost) {
         hasNews = hasNews || (!done && isNews(snapshot));
         if (hasNews && !pausedUntil.isAfter(now)) {
             changed = true;
-            Duration pause = PAUSE_PER_GROUP_AND_SERVER.multipliedBy(cost);
+            Duration pause = Comparators.min(PAUSE_PER_GROUP_AND_SERVER.multipliedBy(cost), MAX_PAUSE);
             pausedUntil = pause.compareTo(MIN_PAUSE) < 0 ? Moment.NEVER : now.plus(pause);
         }
     }

@@ -459,8 +459,8 @@ public final class Reconciler {
         if (guards.isAnyOpen() || fences.isAnyOpen()) {
             trigger.endPause(); // A report about a lost server may lengthen these waits, so it must not be late.
         }
-        Plan plan = desiredState.plan();
-        trigger.readNews(now, snapshot, plan.groups().size() * (plan.serverCount() - 1L));
+        long waiting = acquirer.countMissing() + (long) holdings.countToBeReleased();
+        trigger.readNews(now, snapshot, waiting * (desiredState.plan().serverCount() - 1));
         // A report of progress changes nothing that a group waits for here, so it needs no full run.
         if (trigger.isNeeded(now, snapshot) || !settlement.wakeAt().isAfter(now)) {
             reconciliations++;

@@ -136,7 +136,7 @@ public final class OwnerReports {
     }
 
     /** Returns whether {@link #about}, {@link #isAware} and {@link #isCredible} answer here as they do there. */
-    boolean answersLike(OwnerReports other) {
+    public boolean answersLike(OwnerReports other) {
         return plan.equals(other.plan) && statements().equals(other.statements());
     }
 

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 
 /** The news in these tests is a longer lease, for which a group is waiting. */
 class ReconcileTriggerTest {
-    /** 5,000 groups and five other servers. */
-    private static final long LARGE = 25_000;
+    /** 5,000 waiting groups and 20 other servers, for which the longest pause applies. */
+    private static final long LARGE = 100_000;
 
     private static final Duration PAUSE = Duration.ofMillis(500);
     private static final Moment START = new Moment(0);

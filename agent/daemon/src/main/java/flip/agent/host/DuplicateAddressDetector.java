@@ -73,6 +73,11 @@ public final class DuplicateAddressDetector {
         systems = inForce.systems();
     }
 
+    /** Makes the next {@link #refresh} look, however many addresses there are. */
+    public void endPause() {
+        nextRefreshNanos = System.nanoTime();
+    }
+
     /** Stops probing the addresses that a server holds by now. */
     public void refresh() {
         long now = System.nanoTime();

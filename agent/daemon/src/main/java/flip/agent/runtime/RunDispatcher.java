@@ -15,6 +15,7 @@ import flip.systems.event.Event;
 import flip.systems.event.Run;
 import flip.systems.event.RunOutcome;
 import flip.systems.reconciler.ServedAddresses;
+import flip.systems.status.OwnerReports;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
@@ -23,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * The adapter that passes each {@link Run} of the node, which is one call of {@code alive} or {@code down}, to the
@@ -50,7 +52,11 @@ final class RunDispatcher implements NodeAdapter {
     private final DuplicateAddressDetector duplicateDetector;
     private final BooleanSupplier isUp;
 
+    private final Supplier<OwnerReports> ownerReports;
     private ClusterSpec clusterSpec;
+
+    /** What the other servers had said at the last step, unless this server was up. */
+    private Optional<OwnerReports> reportsWhileAway = Optional.empty();
 
     /** The end of the lease that the scripts know. */
     private Moment scriptLease = Moment.NEVER;
@@ -76,6 +82,7 @@ final class RunDispatcher implements NodeAdapter {
         this.watch = watch;
         this.lease = lease;
         this.isUp = node::isUp;
+        this.ownerReports = node::ownerReports;
         this.servedFile = servedFile;
         this.served = new ServedAddresses(servedFile.memory());
         this.duplicateDetector = new DuplicateAddressDetector(
@@ -105,7 +112,14 @@ final class RunDispatcher implements NodeAdapter {
     @Override
     public void stepped(Event event) {
         // A server that returns may be given its data before the next timer.
-        if (!isUp.getAsBoolean()) {
+        if (isUp.getAsBoolean()) {
+            reportsWhileAway = Optional.empty();
+        } else {
+            OwnerReports reports = ownerReports.get();
+            if (reportsWhileAway.filter(reports::answersLike).isEmpty()) {
+                duplicateDetector.endPause();
+            }
+            reportsWhileAway = Optional.of(reports);
             duplicateDetector.refresh();
         }
         renewScriptLease();

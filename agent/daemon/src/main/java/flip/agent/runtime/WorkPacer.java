@@ -13,8 +13,8 @@ import java.util.function.LongSupplier;
  * <p>With thousands of addresses, a new view causes several tasks that each take a few hundred milliseconds. Netty runs
  * all queued tasks before it reads its sockets again, and a renewal needs three turns of the loop: a read, the tick
  * that sends the ping, and the read of the answer. Without a pause, the lease would have to outlast all those tasks
- * together. Packets and ticks do not pass through here, so a pause never delays a vote, or the release at the end of a
- * lease (I3).
+ * together. Packets and the node's timer do not pass through here, so the release at the end of a lease begins on time
+ * (I3).
  *
  * <p>Use this class only on the event loop.
  */
