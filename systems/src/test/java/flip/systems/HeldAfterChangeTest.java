@@ -10,6 +10,7 @@ import com.google.common.collect.ImmutableSortedSet;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.Datum;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.Order;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
@@ -64,19 +65,20 @@ class HeldAfterChangeTest {
 
     @Test
     void aGroupThatHasFailedElsewhereIsNoOutageWhileItGoesOnWithoutAnAddedAddress() {
-        OperatedCluster cluster = new OperatedCluster(on(List.of("b", "a"), Given.group("web", "old")));
-        NodeCluster.TestNode a = cluster.all.testNode("a");
-        NodeCluster.TestNode b = cluster.all.testNode("b");
-        b.runOutcomes.put("alive old", FAILED);
-        b.step(new Event.Reported(ImmutableList.of(new Event.Lost("ip", "old", Step.SCRIPTS, "it is gone"))));
-        cluster.all.until(() -> a.node().stateOf(OLD) == HoldingState.ALIVE);
-        a.runOutcomes.put("alive added", FAILED);
-        cluster.configure(on(List.of("b", "a"), Given.group("web", "old", "added")));
+        OperatedCluster cluster = new OperatedCluster(on(List.of("a", "b"), Given.group("web", "old")));
+        NodeCluster.TestNode first = cluster.all.testNode("a");
+        NodeCluster.TestNode second = cluster.all.testNode("b");
+        first.runOutcomes.put("alive old", FAILED);
+        first.step(new Event.Reported(ImmutableList.of(new Event.Lost("ip", "old", Step.SCRIPTS, "it is gone"))));
+        cluster.all.until(() -> second.node().stateOf(OLD) == HoldingState.ALIVE);
+        assertThat(second.node().view().exclusions()).isNotEmpty();
+        second.runOutcomes.put("alive added", FAILED);
 
-        cluster.configure(onA(Given.group("web", "old", "added")));
-        cluster.all.until(() -> a.node().view().exclusions().isEmpty());
+        cluster.change(it -> it.add(Order.drain("a", new Order.Metadata("ann", 0, 0, ""))));
+        cluster.configure(on(List.of("a", "b"), Given.group("web", "old", "added")));
+        cluster.all.until(() -> second.node().view().exclusions().isEmpty());
 
-        assertThat(a.status().systems().values())
+        assertThat(second.status().systems().values())
                 .flatMap(it -> it.groups().values())
                 .extracting("outage")
                 .containsExactly(NodeStatus.Outage.NONE);
