@@ -49,7 +49,7 @@ public final class ManyAddresses implements Callable<Integer> {
             Memory and processor are those of one idle server, %d s after the start. The commands that read run after the crash,
             and each time includes the start of the command. The web UI counts as painted when Chromium shows the first address.
 
-            A start or a drain of thousands of addresses keeps an agent busy for several hundred milliseconds at a time, and so does a first start with hundreds on a busy machine.
+            A start or a drain of thousands of addresses keeps an agent busy for several hundred milliseconds at a time, and so do hundreds on a busy machine without `flip.service`.
             That can cost the lease, and the addresses are down until it returns. Give such a cluster a longer `ping_timeout`, and try a drain before you rely on it.
 
             Each figure is the median of %d runs, except that the losses are a sum over %d runs.
