@@ -1,6 +1,7 @@
 package flip.systems.placement;
 
 import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Maps;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.HealthCondition;
@@ -33,7 +34,7 @@ public final class Obstacles {
         boolean matters = spec.supervision().ownership().failback().isManual()
                 || spec.servers().stream()
                         .anyMatch(it -> !Candidates.health(spec, view, it).ready());
-        Waits waits = matters ? waits(spec, view) : new Waits(Set.of(), Map.of());
+        Waits waits = matters ? waits(spec, view) : new Waits(ImmutableSet.of(), ImmutableMap.of());
         return Maps.toMap(
                 spec.servers(),
                 it -> shown(

@@ -50,7 +50,7 @@ final class AssignmentChanges {
         boolean isAnyExcluded = !before.view().exclusions().isEmpty()
                 || !after.view().exclusions().isEmpty();
         Set<String> uniform = isAnyExcluded
-                ? Set.of()
+                ? ImmutableSet.of()
                 : ImmutableSet.copyOf(Sets.filter(
                         after.systemNames(),
                         it -> after.revision()

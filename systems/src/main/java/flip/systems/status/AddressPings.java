@@ -130,7 +130,7 @@ public final class AddressPings {
     /** Observed addresses that have missed a ping. */
     private final Set<Target> suspects = new LinkedHashSet<>();
 
-    private Map<DatumName, Target> targets = Map.of();
+    private Map<DatumName, Target> targets = new LinkedHashMap<>();
 
     /** Filled only once a report names an address, because thousands of digests would delay each takeover. */
     private final Map<Long, Target> byDigest = new LinkedHashMap<>();

@@ -1,6 +1,5 @@
 package flip.systems.status;
 
-import com.google.common.collect.Maps;
 import com.google.common.primitives.ImmutableLongArray;
 import flip.membership.MemberStatus;
 import flip.membership.protocol.Header;
@@ -145,15 +144,17 @@ public final class OwnerReports {
             OverdueGroups overdue, Optional<Confirmation> confirmation, long actsOn, boolean isCredible) {}
 
     private Map<ServerId, Statement> statements() {
-        return Maps.transformEntries(
-                owners,
-                (id, owner) -> new Statement(
+        Map<ServerId, Statement> statements = new TreeMap<>();
+        owners.forEach((id, owner) -> statements.put(
+                id,
+                new Statement(
                         owner.header().overdueGroups(),
                         owner.confirmation()
                                 .map(it -> new Confirmation(
                                         it.epoch(), it.viewEpoch(), Moment.NEVER, it.leased(), it.except())),
                         actsOn(owner.header()),
-                        isCredible(id, owner.header())));
+                        isCredible(id, owner.header()))));
+        return statements;
     }
 
     /** Tells whether one of the owners of a group of {@link #plan} holds it. */
