@@ -20,7 +20,9 @@ public final class Sniffer implements AutoCloseable {
     private static final int LINK_ADDRESS_BYTES = 20;
     private static final int MAX_FRAME_BYTES = 1 << 16;
 
-    /** A client's questions fill the default buffer within a second, and the frames that a test awaits would be lost. */
+    /**
+     * A client's questions fill the default buffer within a second, and the frames that a test awaits would be lost.
+     */
     private static final int BUFFER_BYTES = 1 << 24;
 
     private static final long RECEIVE_TIMEOUT_MICROS = 50_000;
