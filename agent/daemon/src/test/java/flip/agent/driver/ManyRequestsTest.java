@@ -3,6 +3,7 @@ package flip.agent.driver;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableSortedMap;
+import flip.systems.catalog.AddressSettings;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.Verb;
@@ -10,6 +11,7 @@ import flip.systems.event.Run;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
@@ -76,6 +78,27 @@ class ManyRequestsTest {
         assertThat(bytesPerAddress(i -> held.handle(new DriverMessage.Released("s" + i))))
                 .isLessThan(MAX_BYTES_PER_ADDRESS / 4);
         assertThat(held.isEmpty()).isTrue();
+    }
+
+    /** A late driver is spared only under kernel leases, so a wrong count could leave an address on two servers. */
+    @Test
+    void oneAddressWithoutAKernelLeaseCountsUntilItIsReleasedOrGetsOne() {
+        String variable =
+                AddressSettings.of(Map.of("kernel_lease", "true")).environment().firstKey();
+        Run bare = run(2, "ip", Verb.ALIVE, LONG);
+        fallback.onSent(run(1, "ip", Verb.ALIVE, LONG).withVariable(variable, "true"));
+        assertThat(fallback.isAllUnderKernelLease()).isTrue();
+
+        fallback.onSent(bare);
+        fallback.onSent(run(2, "ip", Verb.DOWN, LONG));
+        assertThat(fallback.isAllUnderKernelLease()).isFalse();
+
+        fallback.onSucceeded(run(2, "ip", Verb.DOWN, LONG));
+        assertThat(fallback.isAllUnderKernelLease()).isTrue();
+
+        fallback.onSent(bare);
+        fallback.onSent(bare.withVariable(variable, "true"));
+        assertThat(fallback.isAllUnderKernelLease()).isTrue();
     }
 
     private void acquireAll() {
