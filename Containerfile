@@ -7,7 +7,7 @@ RUN apt-get update \
     && rm -rf /var/lib/apt/lists/*
 
 # The context is the folder with the archive.
-ARG ARCHIVE=flip-3.0.0-linux-x86_64.tar.gz
+ARG ARCHIVE=flip-3.0.0-rc1-linux-x86_64.tar.gz
 RUN --mount=type=bind,target=/dist \
     tar -xzf "/dist/$ARCHIVE" -C /usr/local --strip-components=1 --no-overwrite-dir \
     && mkdir /etc/flip /var/cache/flip \

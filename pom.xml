@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.flip</groupId>
   <artifactId>flip-parent</artifactId>
-  <version>3.0.0</version>
+  <version>3.0.0-rc1</version>
   <packaging>pom</packaging>
   <name>flip</name>
   <description>Keeps addresses and jobs on the right servers.</description>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.flip</groupId>
     <artifactId>flip-agent</artifactId>
-    <version>3.0.0</version>
+    <version>3.0.0-rc1</version>
   </parent>
   <artifactId>flip-daemon</artifactId>
   <name>flip daemon</name>

@@ -114,7 +114,9 @@ class PackagesTest {
             host.run("mkdir " + FOLDER);
             Command.run("cp", previous.toString(), Packages.deb().toString(), rootOf(host) + FOLDER);
         }
-        guide("start/install.md").replace(VERSION, PREVIOUS_VERSION).follow("Install the .deb");
+        guide("start/install.md")
+                .replace(Packages.packageVersion(VERSION), PREVIOUS_VERSION)
+                .follow("Install the .deb");
         // The many starts of Java would make agents with the default timings lose their leases on a busy machine.
         startCluster(guide("guides/witness.md").replace("flip init ", "flip init --profile vm "));
         addWorker();
@@ -407,8 +409,8 @@ class PackagesTest {
     private Guide upgradeGuide() throws IOException {
         return guide("guides/upgrade.md")
                 .replace(VERSION + "-linux", NEXT_VERSION + "-linux")
-                .replace(VERSION, NEXT_VERSION.replace('-', '~'))
-                .replace(PREVIOUS_VERSION, VERSION);
+                .replace(Packages.packageVersion(VERSION), Packages.packageVersion(NEXT_VERSION))
+                .replace(PREVIOUS_VERSION, Packages.packageVersion(VERSION));
     }
 
     private Guide guide(String page) throws IOException {
