@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -48,6 +49,8 @@ class NoPerlTest {
 
         fixture.awaitAnswer(FIRST, "flip");
         await().atMost(TIMEOUT).untilAsserted(() -> assertThat(runsOn).hasContent("flip"));
-        assertThat(fixture.agents().diagnostics()).doesNotContain("ip_watch has ended");
+        fixture.awaitLogLine(Pattern.compile("ip_watch, process \\d+, is ready"), "flip");
+        // Exit code 0 is no failure: a helper ends with it after it has sent the last will of a stalled agent.
+        assertThat(fixture.agents().diagnostics()).doesNotContainPattern("ip_watch has ended(?!, with exit code 0)");
     }
 }
