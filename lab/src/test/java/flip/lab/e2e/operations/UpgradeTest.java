@@ -5,6 +5,7 @@ import static flip.lab.e2e.fixture.ClusterExtension.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.lab.e2e.ClusterFile;
+import flip.lab.e2e.Command;
 import flip.lab.e2e.Daemon;
 import flip.lab.e2e.Host;
 import flip.lab.e2e.Repository;
@@ -178,6 +179,21 @@ class UpgradeTest {
                         file, inside.getPath(classes.relativize(file).toString()), StandardCopyOption.REPLACE_EXISTING);
             }
         }
+        makeClassArchive(jar, later);
         return later;
+    }
+
+    /** Without an archive, an agent's first takeover is so slow that a busy machine can cost it the lease. */
+    private static void makeClassArchive(Path jar, Path later) throws IOException {
+        Files.copy(jar.resolveSibling("flip.classlist"), later.resolveSibling("later.classlist"));
+        Command.Result result = Command.attempt(
+                "",
+                Duration.ofMinutes(5),
+                "env",
+                "FLIP_ARCHIVE=now",
+                "FLIP_JAR=" + later,
+                Repository.launcher().toString(),
+                "--version");
+        assertThat(result.exitCode()).as(result.output()).isZero();
     }
 }
