@@ -393,7 +393,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- Only the expensive tests of code that rarely changes, which "all" leaves out. -->
+      <!-- Only the expensive variants of tests, which "all" leaves out. -->
       <id>extras</id>
       <properties>
         <groups>extras</groups>

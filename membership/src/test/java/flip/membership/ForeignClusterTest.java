@@ -8,9 +8,11 @@ import flip.membership.protocol.View;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A server comes from a cluster with version 12 to one with version 1, and the same key. */
+@Tag("slow")
 class ForeignClusterTest {
     private static final Duration LONG = Duration.ofSeconds(5);
     private static final ClusterConfig FIRST = Files.of(1, MembershipCluster.quick(), "a", "b", "c", "n");

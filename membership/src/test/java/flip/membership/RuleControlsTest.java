@@ -8,12 +8,14 @@ import flip.mutant.Rule;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Controls of the rules about rounds and grants that random simulation does not find. The same steps do harm without
  * the rule, and none with it.
  */
+@Tag("slow")
 final class RuleControlsTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final Duration LEASE = MembershipCluster.quick().pingTimeout();

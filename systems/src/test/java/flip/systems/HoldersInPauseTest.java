@@ -9,11 +9,13 @@ import flip.systems.forecast.Observations;
 import flip.systems.status.NodeStatus;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Whom the status lists as holders during a pause. The servers a, b and c have a vote, and d and e have none. */
+@Tag("slow")
 class HoldersInPauseTest {
     /** Without a quorum, no view says that the server is down. */
     @ParameterizedTest

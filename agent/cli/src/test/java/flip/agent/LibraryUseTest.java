@@ -16,9 +16,11 @@ import flip.agent.helper.HelperMain;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Rules for the use of libraries, and of parts of the JDK, in the agent. */
+@Tag("slow")
 class LibraryUseTest {
     private static final ImportOption WITHOUT_TESTS =
             location -> !location.contains("/test-classes/") && !location.contains("-tests.jar");

@@ -12,6 +12,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * The records that a real pair of a release has left in its witness still mean the same. In each sample web2 crashed,
  * and web1 got the casting vote, and gave it back when it shut down. Now web2 starts alone.
  */
+@Tag("slow")
 class WitnessCompatibilityTest {
     private static final Path WITNESS_DIR =
             Path.of(System.getProperty("flip.repository", "../.."), "scripts/witness_dir.sh");

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * checked. Nothing may be on two servers, and in the end everything must be as it was.
  */
 @NeedsNamespaces
+@Tag("extras")
 class FaultMatrixTest {
     private static final Scale SCALE =
             new Scale(Timings.TOLERANT, Timings.TOLERANT, Scale.QUICK.lossLength(), Scale.WHOLE.noticed());
@@ -28,7 +29,6 @@ class FaultMatrixTest {
     }
 
     @ParameterizedTest(name = "{0}, {1}")
-    @Tag("extras")
     @CsvSource({
         "server paused for 5000 ms, STOP_DRIVER",
         "clock stepped forwards, STOP_DRIVER",

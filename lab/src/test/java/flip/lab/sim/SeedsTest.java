@@ -100,7 +100,7 @@ class SeedsTest {
 
     /** The gateway answers no pings, both servers have won, and the one that served last returns without its state. */
     @Test
-    @Tag("slow")
+    @Tag("extras")
     void aServerDoesNotWaitForAPeerThatHasStartedAfresh() {
         assertNoViolation(run(SWARM.withGateway(), LongStream.of(638358718219L)), " --witness gateway");
     }

@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** I21 in scenarios made by hand, with the default timings. The servers a and b carry one address, and a holds it. */
+@Tag("slow")
 public class SimAvailabilityTest {
     private static final Timing TIMING = Swarm.timing(250, 1000, 375, 5000, 3);
     private static final SimConfig WITH_ARBITER = SimFixture.driven(SimFixture.simConfig(3, 2, TIMING, "x"));
@@ -1042,7 +1043,7 @@ public class SimAvailabilityTest {
 
     @ParameterizedTest
     @MethodSource("controls")
-    @Tag("slow")
+    @Tag("extras")
     void aMistakeThatOnlyCostsTimeIsCaught(Control control) throws Exception {
         assertThat(control.run().get()).isEmpty();
         assertThat(control.mutant().run(control.run())).isEqualTo("I21");

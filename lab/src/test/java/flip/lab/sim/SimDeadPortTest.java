@@ -12,6 +12,7 @@ import flip.systems.catalog.SystemSpec;
 import flip.systems.event.Event;
 import flip.systems.placement.DocumentDraft;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Heartbeats pass, while ports of the clients' switch forward nothing. a holds, b stands by. */
+@Tag("slow")
 class SimDeadPortTest {
     private static final SimConfig CONFIG = SimFixture.simConfig(3, 2, Swarm.timing(250, 1000, 375, 0, 3), "x");
 

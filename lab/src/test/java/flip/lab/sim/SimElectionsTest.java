@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Elections in scenarios made by hand. The checkers of E1 to E4 watch all of them, and {@link ElectionControlsTest}
  * runs them with mistakes. Server a coordinates, and holds the only datum.
  */
+@Tag("slow")
 class SimElectionsTest {
     private static final String PATH = "/db";
     private static final Duration TTL = Duration.ofSeconds(4);
@@ -766,7 +767,6 @@ class SimElectionsTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    @Tag("slow")
     void eachFaultEndsAsTheTtlPromises(long seed) {
         assertThat(Seed.run(seed, Swarm.ALL.withTtlContract()).violation()).isEmpty();
     }

@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Server a runs a worker that b could take over, and an address that only a can serve. Server b has an address of its
  * own, or it would be given the worker.
  */
+@Tag("slow")
 class SimFailedReleaseTest {
     private static final DatumName BILLING = new DatumName("worker", "billing");
     private static final DatumName ADDRESS = new DatumName("www", "x");

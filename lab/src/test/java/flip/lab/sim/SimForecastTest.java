@@ -29,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Forecasts come true (I27), and the checker notices if one forgets something. */
+@Tag("slow")
 class SimForecastTest {
     private static final Timing TIMING = Swarm.timing(250, 1000, 250, 0, 2);
     private static final String FORECASTER = "flip.systems.forecast.Forecaster";
@@ -266,7 +267,7 @@ class SimForecastTest {
 
     @ParameterizedTest
     @MethodSource("controls")
-    @Tag("slow")
+    @Tag("extras")
     void aForecastThatForgetsSomethingIsCaught(Control control) {
         assertThat(control.mutant().run(control.run())).isEqualTo("I27");
     }

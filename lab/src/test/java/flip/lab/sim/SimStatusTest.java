@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** I22 and I23 in scenarios made by hand. The servers a and b carry one address beside a store, and a holds it. */
+@Tag("slow")
 class SimStatusTest {
     private static final Timing TIMING = Swarm.timing(250, 1000, 375, 5000, 3);
     private static final String SYSTEM = "lock";
@@ -684,7 +685,7 @@ class SimStatusTest {
 
     @ParameterizedTest
     @MethodSource("controls")
-    @Tag("slow")
+    @Tag("extras")
     void aMistakeIsCaught(Control control) throws Exception {
         assertThat(control.mutant().run(control.run())).isEqualTo(control.invariant());
     }

@@ -8,12 +8,14 @@ import flip.systems.status.NodeStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Pairs with a witness, and with data. */
+@Tag("slow")
 class SimWitnessTest {
     private static SimFixture pair(String... data) {
         SimConfig config = SimFixture.simConfig(2, 2, Swarm.timing(250, 1000, 375, 0, 3), data);

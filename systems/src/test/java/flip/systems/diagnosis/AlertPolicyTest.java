@@ -17,12 +17,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** This server is a, and its partner is b. */
+@Tag("slow")
 class AlertPolicyTest {
     private static final ServerId SELF = new ServerId("a");
     private static final ServerId OTHER = new ServerId("b");

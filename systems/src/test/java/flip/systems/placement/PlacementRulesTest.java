@@ -75,7 +75,7 @@ class PlacementRulesTest {
     /** Eleven states of each server, five previous owners, and four settings: 292,820 cases. */
     @ParameterizedTest
     @CsvSource({"false, false", "false, true", "true, false", "true, true"})
-    @Tag("slow")
+    @Tag("extras")
     void allCasesOfFourServersKeepThePromises(boolean releases, boolean isManual) {
         ClusterSpec document = document(4, 1, releases, isManual);
         List<Optional<HealthCondition>> states =

@@ -17,12 +17,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What {@code flip why} makes of the journal of an arbiter that has seen several servers fail. */
+@Tag("slow")
 class WhyIncidentTest {
     private static final Duration FOR_GOOD = Duration.ofHours(1);
 

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs the fuzz targets without a fuzzer: on all kept inputs, and on some changes of them. */
+@Tag("slow")
 class FuzzTest {
     /** Another seed would try other changes. {@code bin/fuzz} tries those that reach new code. */
     private static final long SEED = Long.getLong("flip.fuzz.seed", 1);

@@ -19,10 +19,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The last will in the hands of a driver. */
+@Tag("slow")
 class DriverLastWillTest {
     private static final String WILL = "10.0.0.2 2200 00ff";
     private static final Event READY = new Event.DriverReady(NAME);

@@ -11,11 +11,13 @@ import flip.systems.event.Event;
 import flip.systems.placement.MoveCause;
 import flip.systems.status.NodeStatus;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the servers say about an outage during which the cluster had no quorum. The server a holds the address. */
+@Tag("slow")
 class DowntimeTest {
     private static final Duration FOR_GOOD = Duration.ofHours(1);
 

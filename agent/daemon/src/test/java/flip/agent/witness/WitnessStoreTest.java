@@ -328,6 +328,7 @@ class WitnessStoreTest {
     }
 
     @Test
+    @Tag("slow")
     void aBucketKeepsTheFirstValueAndARefusalNamesOnlyItsCode() throws IOException {
         Map<String, String> objects = new ConcurrentHashMap<>();
         HttpServer bucket = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);

@@ -170,6 +170,7 @@ class WatchTest {
     /** Otherwise the rival has the last word, and keeps the clients. */
     @ParameterizedTest
     @ValueSource(strings = {ADDRESS, SIX})
+    @Tag("extras")
     void aRepeatedClaimIsReportedLater(String held) {
         DriverSession watch = watching(held);
         stranger.claims(address(held));
@@ -218,6 +219,7 @@ class WatchTest {
 
     @ParameterizedTest
     @ValueSource(strings = {ADDRESS, SIX})
+    @Tag("extras")
     void ownAnnouncementsThatComeBackAreNoRival(String held) {
         one().namespace().ip("link", "add", "v1", "type", "veth", "peer", "name", "v2");
         String another =

@@ -144,6 +144,7 @@ class ElectCommandTest {
 
     @ParameterizedTest
     @CsvSource({"/etc/passwd, 126", "/no/such/program, 127"})
+    @Tag("extras")
     void aCommandThatCannotStartEndsAsInAShell(String command, int exitCode) throws Exception {
         Program leader = elect("-- " + command);
 
@@ -168,6 +169,7 @@ class ElectCommandTest {
     }
 
     @Test
+    @Tag("extras")
     void aHoldOutlastsADrainAndItsGrace() throws Exception {
         Program first = elect("--grace 0 --hold 1h -- sh -c 'echo pids $$'");
         long pid = Long.parseLong(first.awaitLine("pids "));
@@ -186,11 +188,13 @@ class ElectCommandTest {
     }
 
     @Test
+    @Tag("extras")
     void aHoldEndsByItself() throws Exception {
         elect("--hold 500ms -- true").expectExit(0);
     }
 
     @Test
+    @Tag("extras")
     void aWatcherEndsWithItsReader() throws Exception {
         Program pipeline = start("set -o pipefail; flip elect " + path + " --watch | head -1");
 

@@ -73,6 +73,7 @@ class FailoverTest {
     /** Nobody else could have the data, so nobody waits for {@code mature}. */
     @ParameterizedTest
     @ValueSource(strings = {"restart", "power cut"})
+    @Tag("extras")
     void afterAllServersWereGoneEachServesAtOnce(String how) {
         ClusterFile file = fixture.allUp(Timings.TOLERANT);
         fixture.reconfigure(Map.of("mature", ClusterExtension.NEVER));
@@ -134,6 +135,7 @@ class FailoverTest {
     }
 
     @Test
+    @Tag("extras")
     void aServerWhoseDiskWasLostComesBack() {
         fixture.useSharedCluster();
         fixture.crash("flip1");
@@ -150,6 +152,7 @@ class FailoverTest {
     }
 
     @Test
+    @Tag("extras")
     void anAgentThatWasKilledCleansUpWhenItIsStartedAgain() {
         fixture.useSharedCluster();
 

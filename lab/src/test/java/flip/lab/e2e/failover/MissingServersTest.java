@@ -12,11 +12,13 @@ import flip.lab.e2e.Timings;
 import flip.lab.e2e.fixture.ClusterExtension;
 import flip.lab.e2e.fixture.NeedsNamespaces;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Many servers that are configured, and switched off. */
 @NeedsNamespaces
+@Tag("extras")
 class MissingServersTest {
     private static final int MISSING = 60;
     private static final Pattern USED_AND_LIMIT = Pattern.compile(",t(\\d+),tb(\\d+),");

@@ -18,6 +18,7 @@ import flip.lab.e2e.fixture.NeedsNamespaces;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -60,6 +61,7 @@ class WillBesideScriptsTest {
     }
 
     @Test
+    @Tag("extras")
     void aWillIsTakenBackBeforeAScriptRaisesAndGivenAgainAfterwards() {
         fixture.cluster(
                 List.of("flip", "flip1", "flip2", "other"), List.of(FIRST, SECOND), WillBesideScriptsTest::withAnother);

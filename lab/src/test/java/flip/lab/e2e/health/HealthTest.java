@@ -193,6 +193,7 @@ class HealthTest {
     }
 
     @Test
+    @Tag("extras")
     void aDatumWhoseCheckFailsTwiceGoesElsewhere() {
         ClusterFile file = fixture.documented(Timings.TOLERANT).policy("stop");
         file.with("ip", "{'check_interval': 200, 'check': ['/bin/sh', '-c', 'echo gone; [ $FLIP_SERVER = flip ]']}");
@@ -245,6 +246,7 @@ class HealthTest {
 
     /** Nothing listens at the target. So the reason shows that the process for https has run, and has asked. */
     @Test
+    @Tag("extras")
     void anHttpsCheckRunsBesideThePortOfJmx() {
         fixture.singleServer().with("ip", "{'health': [{'http': 'https://127.0.0.1:1/'}]}");
         String jmx = " -Dcom.sun.management.jmxremote.";

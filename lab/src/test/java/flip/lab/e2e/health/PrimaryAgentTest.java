@@ -14,11 +14,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The agent of a primary hangs or restarts, while its database goes on. */
 @NeedsNamespaces
+@Tag("extras")
 class PrimaryAgentTest {
     @RegisterExtension
     private final ClusterExtension fixture = new ClusterExtension();

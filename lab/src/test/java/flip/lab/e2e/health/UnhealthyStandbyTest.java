@@ -13,11 +13,13 @@ import flip.lab.e2e.fixture.NeedsNamespaces;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The user's own {@code alive} does not run on a standby whose health check says that its copy is out of date. */
 @NeedsNamespaces
+@Tag("extras")
 class UnhealthyStandbyTest {
     @RegisterExtension
     private final ClusterExtension fixture = new ClusterExtension();

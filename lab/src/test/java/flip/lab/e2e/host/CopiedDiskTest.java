@@ -22,6 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A machine that runs with a wrong `data_dir`: a copy of a server's, or one of another cluster. */
 @NeedsNamespaces
+@Tag("extras")
 class CopiedDiskTest {
     @RegisterExtension
     private final ClusterExtension fixture = new ClusterExtension();
@@ -52,7 +53,6 @@ class CopiedDiskTest {
     }
 
     @Test
-    @Tag("extras")
     void theOnlyVoterOfAnotherClusterJoinsAndNeverTakesItsOldAddress() {
         String former = "192.168.0.9";
         ClusterFile file = fixture.cluster(
@@ -81,7 +81,6 @@ class CopiedDiskTest {
 
     /** There it hears what the others send to that server. */
     @Test
-    @Tag("extras")
     void aCopyAtTheAddressOfAnotherServerIsNotBelievedEither() {
         ClusterFile file = fixture.allUp(Timings.TOLERANT);
         fixture.agents().agent("flip1").signal(Netns.KILL);

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A disk that forgets, or cannot be written, is told of and costs the others nothing. */
 @NeedsNamespaces
+@Tag("extras")
 class DiskTroubleTest {
     /** Offset in the state file. Most of the file is reserved room. */
     private static final int WITHIN_THE_STATE = 200;
@@ -49,7 +50,6 @@ class DiskTroubleTest {
     }
 
     @Test
-    @Tag("extras")
     void aFlippedBitInThePromiseFileIsToldOfAndTheServerComesBack() throws IOException {
         fixture.useSharedCluster();
         fixture.crash("flip1");
@@ -65,7 +65,6 @@ class DiskTroubleTest {
     }
 
     @Test
-    @Tag("extras")
     void aReadOnlyDataDirIsToldOfAndTheOthersServe() {
         fixture.useSharedCluster();
         fixture.rebootWithoutAgent("flip1");
@@ -122,7 +121,6 @@ class DiskTroubleTest {
     }
 
     @Test
-    @Tag("extras")
     void anArbiterWhoseDiskIsFullStillVotes() {
         fixture.documented(Timings.TOLERANT).policy("stop");
         Path dir = fixture.agents().dataDir("flip2");

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** End of an agent that must not continue, and what becomes of the data that it held. */
 @NeedsNamespaces
+@Tag("extras")
 class ExitCodeTest {
     private static final int HALTED = 2;
     private static final int BROKEN = 70;
@@ -42,7 +43,6 @@ class ExitCodeTest {
     private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
-    @Tag("extras")
     void aMachineHaltsWhenAnotherHasComeInUnderItsId() throws IOException {
         fixture.allUp(Timings.TOLERANT);
         fixture.crash("flip1");
@@ -82,7 +82,6 @@ class ExitCodeTest {
      * next view all the same.
      */
     @Test
-    @Tag("extras")
     void aServerThatIsToldOfAnotherViewOfAnEpochSaysSoAndGoesOn() throws IOException {
         fixture.documented(Timings.TOLERANT).json().addProperty("mature", MATURE.toMillis());
         fixture.agents().startAll();

@@ -22,11 +22,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What other programs do to a host that works. The owner is flip1, and its heartbeats have their own network. */
 @NeedsNamespaces
+@Tag("extras")
 class HostTroubleTest {
     /** A helper without a kernel lease would count as hung after 2.2 s. Its lease has 3.7 s left. */
     private static final Timings TIMINGS =

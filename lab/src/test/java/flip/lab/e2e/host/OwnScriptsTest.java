@@ -17,12 +17,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Addresses that are held by scripts as an administrator would write them. */
 @NeedsNamespaces
+@Tag("extras")
 class OwnScriptsTest {
     /** Remembers that it has run, as ifup does, and starts one service for all addresses. */
     private static final String ALIVE = """

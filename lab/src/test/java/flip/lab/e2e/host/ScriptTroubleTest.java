@@ -25,6 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A script that misbehaves is told of in clear lines, and the addresses beside it are served. */
 @NeedsNamespaces
+@Tag("extras")
 class ScriptTroubleTest {
     private static final int SCRIPT_TIMEOUT_MILLIS = 1000;
     private static final long MAX_LOG_BYTES = 4 << 20;
@@ -67,7 +68,6 @@ class ScriptTroubleTest {
     }
 
     @Test
-    @Tag("extras")
     void aBrokenJobHoldsUpNoCommandAndGetsAFreshStartAfterADisable() throws IOException {
         ClusterFile file = fixture.documented(Timings.TOLERANT);
         Path repaired = Path.of(fixture.script("repaired", "", "rw-r--r--"));

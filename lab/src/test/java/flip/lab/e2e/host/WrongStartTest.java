@@ -25,6 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** An agent that is set up wrongly says so in one clear line and costs the others nothing. */
 @NeedsNamespaces
+@Tag("extras")
 class WrongStartTest {
     /** A trouble that lasts may be told again now and then, but not with every packet. */
     private static final int FEW = 5;
@@ -33,7 +34,6 @@ class WrongStartTest {
     private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
-    @Tag("extras")
     void anAgentWithAnotherKeyIsNotLetIn() {
         ClusterFile file = fixture.allUp(Timings.TOLERANT);
         fixture.rebootWithoutAgent("flip1");
@@ -61,7 +61,6 @@ class WrongStartTest {
     }
 
     @Test
-    @Tag("extras")
     void aHostThatIsRenamedToAnotherServerIsRefused() {
         ClusterFile file = fixture.useSharedCluster();
         fixture.rebootWithoutAgent("flip1");
@@ -76,7 +75,6 @@ class WrongStartTest {
     }
 
     @Test
-    @Tag("extras")
     void twoAgentsWithOneIdAreToldAndTheDataStayServed() {
         ClusterFile file = fixture.allUp(Timings.TOLERANT);
         fixture.rebootWithoutAgent("flip2");
@@ -119,7 +117,6 @@ class WrongStartTest {
     }
 
     @Test
-    @Tag("extras")
     void aPortInUseEndsTheAgent() throws IOException {
         fixture.useSharedCluster();
         fixture.rebootWithoutAgent("flip1");

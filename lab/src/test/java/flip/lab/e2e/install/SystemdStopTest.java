@@ -20,6 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @NeedsNamespaces
 @EnabledIfSystemProperty(named = "user.name", matches = "root")
+@Tag("extras")
 class SystemdStopTest {
     private static final String FILE = """
             {"id": "web1", "key": "%s", "mature": 0, "ping_timeout": "3 s", "quorum": 1,
@@ -63,7 +64,6 @@ class SystemdStopTest {
     }
 
     @Test
-    @Tag("extras")
     void aSecondSignalEndsTheAgent() {
         host.run("systemctl stop --no-block flip");
         host.awaitSuccess(IS_BLOCKED);
@@ -75,7 +75,6 @@ class SystemdStopTest {
     }
 
     @Test
-    @Tag("extras")
     void theAgentGivesUpTwoMinutesLaterWhenTheHostShutsDown() {
         // This unit stops after flip, and keeps the host there for the test to look at.
         host.write("/etc/systemd/system/hold.service", """

@@ -144,6 +144,7 @@ class SystemdTest {
     }
 
     @Test
+    @Tag("extras")
     void afterAKillTheUnitWaitsForOneDownOfTheHelperAndReleasesTheRestMeanwhile() {
         host.run("echo FLIP_ARCHIVE=no >>/etc/default/flip; mkdir -p /etc/flip/scripts");
         script("up", "setsid sleep 604 & echo $! >/run/daemon-$1");
@@ -215,6 +216,7 @@ class SystemdTest {
     }
 
     @Test
+    @Tag("extras")
     void ordinaryScriptsRunAsFromAShellOfRoot() {
         host.run("""
                 echo FLIP_ARCHIVE=no >>/etc/default/flip
@@ -245,6 +247,7 @@ class SystemdTest {
     }
 
     @Test
+    @Tag("extras")
     void theHardenedUnitWritesOnlyToTheFoldersThatItIsGiven() {
         host.run("echo FLIP_ARCHIVE=no >>/etc/default/flip");
         host.run("mkdir -m 700 /var/elsewhere /etc/flip/scripts");
@@ -270,6 +273,7 @@ class SystemdTest {
     }
 
     @Test
+    @Tag("extras")
     void aStartIsNotRetriedWithoutAFileButIsWhileTheFileOrTheAddressMayStillCome() {
         String restarts = "$(systemctl show --value -p NRestarts flip)";
         host.run("echo FLIP_ARCHIVE=no >>/etc/default/flip");
@@ -354,6 +358,7 @@ class SystemdTest {
     }
 
     @Test
+    @Tag("extras")
     void aJobHasACgroupThatGoesWithItsDriverAndComesBackAfterARestart() {
         String cgroups = "/sys/fs/cgroup/system.slice/flip.service/flip-job-*";
         host.run("echo FLIP_ARCHIVE=no >>/etc/default/flip");
@@ -374,6 +379,7 @@ class SystemdTest {
     }
 
     @Test
+    @Tag("extras")
     void programsRunAsTheirUserAndSuchAJobIsDeadBeforeItsSuccessorStarts() {
         host.run("""
 echo FLIP_ARCHIVE=no >>/etc/default/flip

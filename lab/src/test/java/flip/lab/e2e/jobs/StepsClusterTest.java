@@ -101,6 +101,7 @@ class StepsClusterTest {
     }
 
     @Test
+    @Tag("extras")
     void aRouteIsRepeatedUntilItIsSetAndABrokenJobTakesAllStepsAlong() throws IOException {
         start();
 

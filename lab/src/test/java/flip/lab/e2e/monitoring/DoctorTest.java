@@ -17,6 +17,7 @@ import flip.lab.e2e.fixture.ClusterExtension;
 import flip.lab.e2e.fixture.NeedsNamespaces;
 import flip.lab.e2e.fixture.RivalHost;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,6 +68,7 @@ class DoctorTest {
     }
 
     @Test
+    @Tag("extras")
     void aShippedAlertHookThatCannotWorkFails() {
         ClusterFile file = fixture.documented(Timings.TOLERANT);
         file.json().addProperty("alert", "alert_mail smtp://192.0.2.1 flip@example.com ann@example.com");
@@ -81,6 +83,7 @@ class DoctorTest {
     }
 
     @Test
+    @Tag("extras")
     void aCheckThatFailsIsNamedBeforeTheFirstStart() {
         fixture.documented(Timings.TOLERANT).with("ip", "{health: [{http: 'http://127.0.0.1:8404/health'}]}");
 
@@ -101,6 +104,7 @@ class DoctorTest {
     }
 
     @Test
+    @Tag("extras")
     void anInterfaceThatWouldLoseItsRoutesIsNamed() {
         ClusterFile file = fixture.documented(Timings.TOLERANT);
         file.system("ip").add("config", JsonParser.parseString("{\"interface\": \"card0\"}"));
@@ -114,6 +118,7 @@ class DoctorTest {
     }
 
     @Test
+    @Tag("extras")
     void onlyAStrangerThatHasAnAddressAlreadyIsAWarning() {
         fixture.documented(Timings.TOLERANT);
         Host stranger = fixture.lab().hosts().visitor("stranger", 201);
@@ -132,6 +137,7 @@ class DoctorTest {
     /** No ARP tells of these copies, so status may say healthy. Even the arbiter has one. */
     @ParameterizedTest
     @CsvSource({"flip1, 192.168.0.7, 192.168.0.7", "flip2, fd00::7, fd00:0:0:0:0:0:0:7"})
+    @Tag("extras")
     void anAddressOnAnotherInterfaceIsNamed(String server, String address, String shown) {
         fixture.documented(Timings.TOLERANT).addresses(address);
         Netns host = fixture.host(server).namespace();
@@ -162,6 +168,7 @@ class DoctorTest {
 
     /** Each host uses the first address that it finds, and the order may differ between hosts. */
     @Test
+    @Tag("extras")
     void aServerWhoseNameHasSeveralAddressesIsNamed() {
         ClusterFile file = fixture.documented(Timings.TOLERANT);
         file.server("flip").addProperty("ip", "one.example.org");

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Problems that {@code flip status} names: addresses that do not work as they should. */
 @NeedsNamespaces
+@Tag("extras")
 class WrongAddressTest {
     private static final String SIX = "fd00:90::51";
 
@@ -28,7 +29,6 @@ class WrongAddressTest {
     private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
-    @Tag("extras")
     void eachIsAProblemOnItsHost() {
         List<String> servers = List.of("flip", "flip1", "flip2");
         fixture.cluster(servers, List.of(FIRST, SECOND), WrongAddressTest::file);

@@ -302,6 +302,7 @@ class ConflictTest {
 
     @ParameterizedTest
     @ValueSource(strings = {FIRST, SIX})
+    @Tag("extras")
     void aStrangerTakesNothingFromAnOwnerWithALease(String held) {
         RivalHost stranger = oneAddress(held, "yield");
         long before = System.nanoTime();

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Addresses that are in use on a host when flip comes there: somebody set them by hand. */
 @NeedsNamespaces
+@Tag("extras")
 class ForeignAddressTest {
     @RegisterExtension
     private final ClusterExtension fixture = new ClusterExtension();
@@ -29,7 +30,6 @@ class ForeignAddressTest {
     }
 
     @Test
-    @Tag("extras")
     void theyStayUntilAClusterGivesThemToAnotherServerWithTheScripts() {
         theyStayUntilAClusterGivesThemToAnotherServer("scripts");
     }
@@ -74,7 +74,6 @@ class ForeignAddressTest {
 
     /** `ip` knows both names, and everything else only the first. */
     @Test
-    @Tag("extras")
     void theyAreFoundUnderAnotherNameOfTheInterface() {
         ClusterFile file = fixture.documented(Timings.TOLERANT).policy("stop");
         file.system("ip").add("config", JsonParser.parseString("{\"interface\": \"front0\"}"));
@@ -91,7 +90,6 @@ class ForeignAddressTest {
 
     /** The arbiter is given no address, so it would never release one. */
     @Test
-    @Tag("extras")
     void theyAreFoundOnAServerThatOnlyVotes() {
         fixture.documented(Timings.TOLERANT).policy("stop");
         fixture.host("flip2").namespace().ip("address", "add", FIRST + "/24", "dev", Host.INTERFACE);
@@ -103,7 +101,6 @@ class ForeignAddressTest {
     }
 
     @Test
-    @Tag("extras")
     void theyAreFoundAfterTheConfigurationGetsThem() {
         ClusterFile file = fixture.documented(Timings.TOLERANT).policy("stop");
         ClusterFile both = file.copy();

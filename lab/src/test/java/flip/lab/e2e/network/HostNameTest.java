@@ -93,6 +93,7 @@ class HostNameTest {
     }
 
     @Test
+    @Tag("extras")
     void aServerThatLosesItsAddressSaysSoAndGoesOnWhenItIsBack() {
         fixture.documented(Timings.TOLERANT).policy("stop");
         fixture.agents().startAll();

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A host lacks the interface of one address, or its cable. */
 @NeedsNamespaces
+@Tag("extras")
 class MissingCardTest {
     private static final String CARD = "card0";
 
@@ -39,7 +40,6 @@ class MissingCardTest {
     /** The host comes back without its card, and with the address on its loopback. */
     @ParameterizedTest
     @ValueSource(strings = {"scripts", "driver"})
-    @Tag("extras")
     void theServerServesEverythingElse(String tools) {
         List<String> servers = List.of("flip", "flip1", "flip2");
         fixture.cluster(servers, List.of(FIRST, SECOND), hosts -> file(hosts, Timings.TOLERANT, tools));
@@ -66,7 +66,6 @@ class MissingCardTest {
     /** It was once taken away after each failure_timeout, to try again where it fails. */
     @ParameterizedTest
     @ValueSource(strings = {"scripts", "driver"})
-    @Tag("extras")
     void aServerThatWorksKeepsTheAddress(String tools) {
         List<String> servers = List.of("flip", "flip1", "flip2");
         ClusterFile file =
@@ -143,7 +142,6 @@ class MissingCardTest {
      */
     @ParameterizedTest
     @ValueSource(strings = {"scripts", "driver"})
-    @Tag("extras")
     void aSwitchThatRestartsGivesEachAddressBackToItsOwner(String tools) {
         ClusterFile file = fixture.documented(Timings.TOLERANT).policy("stop");
         if (tools.equals("driver")) {
@@ -174,7 +172,6 @@ class MissingCardTest {
 
     /** As after an expired DHCP lease: the address stayed, and had no route to any client. */
     @Test
-    @Tag("extras")
     void theAddressLeavesACardThatHasLostItsOwnAddress() {
         List<String> servers = List.of("flip", "flip1", "flip2");
         fixture.cluster(servers, List.of(FIRST, SECOND), hosts -> file(hosts, Timings.TOLERANT, "driver"));

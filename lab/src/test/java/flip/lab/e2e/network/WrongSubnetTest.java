@@ -10,6 +10,7 @@ import flip.lab.e2e.Repository;
 import flip.lab.e2e.fixture.ClusterExtension;
 import flip.lab.e2e.fixture.NeedsNamespaces;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -25,6 +26,7 @@ class WrongSubnetTest {
     private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
+    @Tag("extras")
     void anAddressOfAnotherInterfaceIsRefusedAndOneOfNoneGetsAWarning() {
         serverWithTwoInterfaces();
         fixture.agents().startAll();
@@ -58,6 +60,7 @@ class WrongSubnetTest {
     }
 
     @Test
+    @Tag("extras")
     void initRefusesTheOneAndWarnsOfTheOther() {
         serverWithTwoInterfaces();
 

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A packet filter drops TCP to one server, so a long configuration does not reach it. */
 @NeedsNamespaces
+@Tag("extras")
 class BlockedTransferTest {
     private static final String FILTER =
             "add table inet cut; add chain inet cut in { type filter hook input priority 0; };"
@@ -35,7 +36,6 @@ class BlockedTransferTest {
     /** The server was voted down, let in again at once, and given its data, in a circle. */
     @ParameterizedTest
     @ValueSource(strings = {"scripts", "driver"})
-    @Tag("extras")
     void theServerIsGivenNothingUntilItHasTheConfiguration(String tools) {
         ClusterFile file = fixture.documented(Timings.TOLERANT).policy("stop");
         if (tools.equals("driver")) {

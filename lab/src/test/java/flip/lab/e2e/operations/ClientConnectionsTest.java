@@ -124,6 +124,7 @@ class ClientConnectionsTest {
     }
 
     @Test
+    @Tag("extras")
     void theyEndBeforeTheAddressComesBackFromAnotherServer() throws IOException {
         startAndConnect();
 

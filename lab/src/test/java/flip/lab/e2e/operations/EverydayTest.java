@@ -119,6 +119,7 @@ class EverydayTest {
     }
 
     @Test
+    @Tag("extras")
     void aStaleFileTakesNoAddressAway() throws IOException {
         long begun = System.nanoTime();
         assertThat(JsonParser.parseString(flip("data add " + THIRD + " --json"))

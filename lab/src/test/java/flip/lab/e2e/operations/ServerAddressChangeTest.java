@@ -21,6 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The configuration in force says where an agent listens, and no file does. */
 @NeedsNamespaces
+@Tag("extras")
 class ServerAddressChangeTest {
     private static final String SECOND_IP = Hosts.NET + 201;
     private static final String THIRD_IP = Hosts.NET + 202;
@@ -29,7 +30,6 @@ class ServerAddressChangeTest {
     private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
-    @Tag("extras")
     void aRefusedFileChangesNothingAtARestart() {
         ClusterFile wrong = fixture.allUp(Timings.TOLERANT).copy();
         wrong.serverIds().forEach(it -> wrong.server(it).addProperty("port", 2020));
@@ -46,7 +46,6 @@ class ServerAddressChangeTest {
     }
 
     @Test
-    @Tag("extras")
     void aServerFollowsItsNewAddressAndPortWhetherItRunsOrNot() {
         ClusterFile next = fixture.allUp(Timings.TOLERANT).copy();
         Netns host = fixture.host("flip1").namespace();
@@ -108,7 +107,6 @@ class ServerAddressChangeTest {
     }
 
     @Test
-    @Tag("extras")
     void aPortThatAFirewallBlocksIsTakenBack() {
         ClusterFile before = fixture.allUp(Timings.TOLERANT);
         ClusterFile next = before.copy();

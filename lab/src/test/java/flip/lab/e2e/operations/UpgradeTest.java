@@ -4,7 +4,6 @@ import static flip.lab.e2e.fixture.ClusterExtension.ALL_UP;
 import static flip.lab.e2e.fixture.ClusterExtension.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import flip.lab.e2e.ClusterFile;
 import flip.lab.e2e.Command;
 import flip.lab.e2e.Daemon;
 import flip.lab.e2e.Host;
@@ -25,10 +24,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Upgrade of a running cluster, server by server, and back. The later version adds something to each part that may
@@ -40,13 +38,20 @@ class UpgradeTest {
     @RegisterExtension
     private final ClusterExtension fixture = new ClusterExtension();
 
-    @ParameterizedTest
-    @ValueSource(strings = {"scripts", "driver"})
-    void onlyAddressesOfTheRestartedServerMove(String tools) throws IOException {
-        ClusterFile file = fixture.documented(Timings.TOLERANT).policy("stop");
-        if (tools.equals("driver")) {
-            file.driver("ip_driver");
-        }
+    @Test
+    void onlyAddressesOfTheRestartedServerMove() throws IOException {
+        fixture.documented(Timings.TOLERANT).policy("stop").driver("ip_driver");
+        upgradeAndGoBack();
+    }
+
+    @Test
+    @Tag("extras")
+    void theSameHoldsWithScripts() throws IOException {
+        fixture.documented(Timings.TOLERANT).policy("stop");
+        upgradeAndGoBack();
+    }
+
+    private void upgradeAndGoBack() throws IOException {
         Path now = Repository.root().resolve("agent/target/flip.jar");
         Path later = laterVersion(now, fixture.agents().folder());
         fixture.agents().startAll();
@@ -64,6 +69,7 @@ class UpgradeTest {
     }
 
     @Test
+    @Tag("extras")
     void allVersionsObeyTheRuleOfHealthOfTheProposer() throws IOException {
         fixture.documented(Timings.TOLERANT)
                 .policy("stop")

@@ -71,6 +71,7 @@ class StoreWitnessTest {
     }
 
     @Test
+    @Tag("extras")
     void theLoserAloneNamesTheWinnerAndServesAfterARecovery() throws IOException {
         fixture.cluster(PAIR, List.of(FIRST), hosts -> withWitness(pair(hosts)));
         share();
@@ -139,6 +140,7 @@ class StoreWitnessTest {
     }
 
     @Test
+    @Tag("extras")
     void theFirstToStopServesAloneWithTheOrdersOfTheOther() throws IOException {
         fixture.cluster(PAIR, List.of(FIRST), hosts -> withWitness(pair(hosts)));
         Path claims = share();
@@ -165,6 +167,7 @@ class StoreWitnessTest {
     }
 
     @Test
+    @Tag("extras")
     void anArbiterIsExchangedForAWitnessAndBackWithoutAMove() throws IOException {
         ClusterFile withArbiter = fixture.cluster(List.of("a", "b", "c"), List.of(FIRST), hosts -> {
             ClusterFile file = pair(hosts);

@@ -66,6 +66,7 @@ class SecurityTest {
     }
 
     @Test
+    @Tag("extras")
     void noFirstClusterIsRecoveredWithAWeakKey() {
         fixture.documented(Timings.SHORT).json().addProperty("key", "secret");
         Daemon first = fixture.agents().start("flip");
@@ -106,6 +107,7 @@ class SecurityTest {
 
     /** The stored keys count, and not that of the file. */
     @Test
+    @Tag("extras")
     void noNewClusterFormsWithAWeakKeyThatWasLeftInDataDir() {
         fixture.singleServer();
         Path keys = fixture.agents().dataDir("flip").resolve("keys");
@@ -168,6 +170,7 @@ class SecurityTest {
     }
 
     @Test
+    @Tag("extras")
     void anOpenFolderOfTheDefaultSocketIsUnsafe() {
         ClusterFile file = fixture.documented(Timings.TOLERANT);
         file.json().remove("admin");
@@ -191,6 +194,7 @@ class SecurityTest {
 
     /** The only port that the kernel would hand out is the agent's own. */
     @Test
+    @Tag("extras")
     void serversGetSocketsOfTheirOwnOnAHostWithoutAFreePort() {
         int port =
                 fixture.documented(Timings.TOLERANT).server("flip").get("port").getAsInt();
@@ -226,6 +230,7 @@ class SecurityTest {
     }
 
     @Test
+    @Tag("extras")
     void aStateFileOfAnotherUserIsRefusedAndAHugeOneIsSetAside() {
         fixture.documented(Timings.TOLERANT);
         Path state = fixture.agents().dataDir("flip").resolve("promise");

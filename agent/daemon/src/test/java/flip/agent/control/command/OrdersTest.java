@@ -38,6 +38,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -170,6 +171,7 @@ class OrdersTest {
     }
 
     @Test
+    @Tag("slow")
     void aRepeatedDrainWaitsForEarlierMovesAlthoughAnotherServerHasGivenUpOnTheSystem() {
         cluster.conditions = Map.of(
                 new ServerId("c"),

@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -67,6 +68,7 @@ class KernelLeaseLogicTest {
     /** A failure before a change is a refusal. One after the change is a lost answer. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void noTwoFailuresUnguardAnAddressOrOutlastTheNextRenewal(boolean edited) throws IOException {
         for (int first = 0; first < STEPS; first++) {
             for (int second = first; second < STEPS; second++) {
