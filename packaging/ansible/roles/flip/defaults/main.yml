@@ -4,7 +4,7 @@
 # A .deb or .rpm on the control node. Without it, flip comes from the repositories of each server.
 flip_package_file: ""
 
-# The version to get from a repository, such as 3.0.0. Without it, an installed flip stays as it is.
+# The version to get from a repository, such as 3.0.0~rc1. Without it, an installed flip stays as it is.
 flip_version: ""
 
 # The file or template that becomes /etc/flip/flip.json.
