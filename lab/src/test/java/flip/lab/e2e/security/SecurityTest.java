@@ -51,7 +51,6 @@ class SecurityTest {
     }
 
     @Test
-    @Tag("extras")
     void nothingIsAcquiredThatThisHostWouldRefuseToRelease() {
         ClusterFile next = fixture.allUp(Timings.TOLERANT).copy();
         next.json().addProperty("version", 1);
