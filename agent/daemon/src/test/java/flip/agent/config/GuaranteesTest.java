@@ -161,6 +161,21 @@ class GuaranteesTest {
     }
 
     @Test
+    void theVerdictOfAJobNamesTheFailureOfBothAgentAndDriver() {
+        String text = """
+                {"key": "a key of sixteen or more",
+                 "servers": {"a": {"ip": "127.0.0.1", "port": 1, "systems": ["mail"]},
+                             "b": {"ip": "127.0.0.1", "port": 2, "systems": ["mail"]},
+                             "c": {"ip": "127.0.0.1", "port": 3}},
+                 "cluster": {"system": {"mail": {"run": ["/bin/sleep", "600"]}}}}
+                """;
+
+        assertThat(guarantees(text))
+                .startsWith("mail: no split brain, unless the agent and its driver both fail, or the owner's whole"
+                        + " host is suspended.");
+    }
+
+    @Test
     void eachSystemHasOneVerdictWhichEqualSystemsShare() {
         String text = """
                 {"key": "a key of sixteen or more",

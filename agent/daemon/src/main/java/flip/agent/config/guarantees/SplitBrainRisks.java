@@ -75,7 +75,7 @@ final class SplitBrainRisks {
         }
         if (spec.has(Step.SCRIPTS) || reliesOnDriver) {
             exceptions.add("the agent and its " + (spec.has(Step.SCRIPTS) ? "helper" : "driver") + " both fail");
-        } else if (spec.unit().isPresent()) {
+        } else if (spec.has(Step.JOB)) {
             exceptions.add("the agent and its driver both fail");
         }
         exceptions.add((exceptions.isEmpty() ? "" : "or ") + "the owner's whole host is suspended");
