@@ -189,7 +189,8 @@ class SeedsTest {
         "108380000, ' --witness store'",
         "7004, ' --witness store'",
         "7013, ' --witness store'",
-        "7067, ' --witness gateway'"
+        "7067, ' --witness gateway'",
+        "397009708867, ' --witness store'"
     })
     @Tag("extras")
     void theForecastsOfAStoredSeedComeTrue(long seed, String witness) {

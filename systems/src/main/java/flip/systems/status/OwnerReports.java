@@ -148,7 +148,7 @@ public final class OwnerReports {
         owners.forEach((id, owner) -> statements.put(
                 id,
                 new Statement(
-                        owner.header().overdueGroups(),
+                        overdueOn(id, owner),
                         owner.confirmation()
                                 .map(it -> new Confirmation(
                                         it.epoch(), it.viewEpoch(), Moment.NEVER, it.leased(), it.except())),
@@ -163,7 +163,7 @@ public final class OwnerReports {
         if (owner == null) {
             return Answer.UNKNOWN;
         }
-        if (owner.header().overdueGroups().contains(configVersion(), plan.indexOf(placed))) {
+        if (overdueOn(server, owner).contains(configVersion(), plan.indexOf(placed))) {
             return Answer.MISSING;
         }
         return owner.confirmation().filter(it -> covers(it, placed)).isPresent() ? Answer.HELD : Answer.UNKNOWN;
@@ -186,11 +186,24 @@ public final class OwnerReports {
     public Stream<DataGroupName> missingOn(ServerId server) {
         List<DataGroupName> all = plan.groups().keySet().asList();
         return Stream.ofNullable(owners.get(server))
-                .map(it -> it.header().overdueGroups())
+                .map(it -> overdueOn(server, it))
                 .filter(it -> it.configVersion() == configVersion())
                 .flatMap(it -> it.indexes().stream())
                 .filter(index -> index >= 0 && index < all.size())
                 .map(all::get);
+    }
+
+    /**
+     * Returns the groups that a server is known to lack. With {@code "ping_per_interval": 0}, servers without a vote
+     * hear each other only now and then, so an old list would show an outage long after its end.
+     */
+    private OverdueGroups overdueOn(ServerId server, Owner owner) {
+        MemberStatus header = owner.header();
+        boolean isUnwatched = plan.timing().pingPerInterval() == 0
+                && !plan.view().voters().contains(server)
+                && !header.reached()
+                && !header.suspected();
+        return isUnwatched ? OverdueGroups.NONE : header.overdueGroups();
     }
 
     /** Returns whether the latest header of a server still tells what that server does. */
