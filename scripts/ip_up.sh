@@ -216,7 +216,7 @@ remove_with() {
 remove() { remove_with "$1" ip "-$family" addr del "$address/$1" dev "$interface"; }
 
 has_interface() {
-	case "$(ip -o link show) " in *": $1"[:@]* | *" altname $1"[\\[:space:]]*) ;; *) false ;; esac
+	case "$(ip -o link show 2>&1) " in *": $1"[:@]* | *" altname $1"[\\[:space:]]*) ;; *) false ;; esac
 }
 
 # Runs `ip $1 $2 $words`. If the gateway of the route $entry is not on our interface, the kernel chooses another.

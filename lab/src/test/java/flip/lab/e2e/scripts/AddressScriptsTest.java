@@ -144,6 +144,20 @@ class AddressScriptsTest {
         assertThat(hosts.onHost("route", "show", "table", "all")).doesNotContain("203.0.113.0", "10.8.0.0");
     }
 
+    /** A container runtime can leave such a file behind, and then {@code ip} complains whenever it lists a veth. */
+    @Test
+    void aStaleNetworkNamespaceCausesNoWarning() throws IOException {
+        // The mount is private to the command, so other tests do not see the file.
+        String withStaleFile = "mount -t tmpfs none /run/netns && touch /run/netns/stale && exec \"$@\"";
+        String config = "{\"interface\":\"v0\",\"routes\":\"10.8.0.0/16 dev v0\"}";
+
+        for (String name : List.of("ip_up.sh", "ip_down.sh")) {
+            String script = TwoHosts.script(name).toString();
+            assertSilentSuccess(
+                    hosts.in(Map.of(), List.of("sh", "-c", withStaleFile, "sh", script, "10.9.0.9", config)));
+        }
+    }
+
     /** Neither address may lose the subnet when the other one moves. */
     @Test
     void addressesThatOnlyFlipMovesBringTheirSubnetEach() throws IOException {
