@@ -412,6 +412,25 @@ class AgentClusterTest {
     }
 
     @Test
+    void noReportShowsThePasswordOfACheck() throws IOException {
+        startAll();
+        awaitHealthy("flip", "flip1", "flip2");
+        edit("\"type\"", """
+                "health": [{"process": "db --password hunter2"}, {"process": "PASSWORD=hunter2 db"},
+                           {"plugin": "db hunter2"}], "type"
+                """);
+
+        String preview = order(0, "apply --dry-run");
+
+        assertThat(preview).contains("db ***").doesNotContain("hunter2");
+        edit("{\"plugin\": \"db hunter2\"}", "{\"file\": \"/usr\"}");
+        order(0, "apply --force");
+        await().atMost(BOUND).until(() -> report("flip2").problems().toString().contains("no such process"));
+        assertThat(report("flip2").toString()).contains("target=db ***").doesNotContain("hunter2");
+        assertThat(folder.resolve("flip2/data/events")).content().doesNotContain("hunter2");
+    }
+
+    @Test
     void aReloadTakesInTheKeyAndThePrograms() throws IOException {
         startAll();
         awaitHealthy("flip", "flip1", "flip2");

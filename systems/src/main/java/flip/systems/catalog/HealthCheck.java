@@ -177,11 +177,26 @@ public record HealthCheck(
         return isAmbiguous ? name + " (check " + (checks.indexOf(this) + 1) + ")" : name;
     }
 
-    /** Names the check for people, {@link #withoutSecrets}, and without the arguments of a command. */
+    /**
+     * Hides what follows the first word of a name, and the value of a variable in its place. A name may contain a
+     * space, but so does a command line that was written there by mistake.
+     */
+    public static String withoutArguments(String name) {
+        return name.strip().replaceFirst("(?s)([\\s=]).*", "$1***");
+    }
+
+    /** The target as every report shows it, in text or in JSON: without the parts that may contain a password. */
+    public String maskedTarget() {
+        String masked = withoutSecrets(target());
+        return switch (kind) {
+            case PROCESS, COMMAND, PLUGIN -> withoutArguments(masked);
+            case HTTP, TCP, PING, FILE, INTERFACE -> masked;
+        };
+    }
+
+    /** Names the check for people, by its kind and its {@link #maskedTarget}. */
     @Override
     public String toString() {
-        // The name of a process may contain a space, but so does a command line that was written there by mistake.
-        String shown = kind == Kind.PROCESS ? target().strip().replaceFirst("\\s.*", " ***") : target();
-        return kind.key() + " " + Ascii.truncate(withoutSecrets(shown), 100, "...");
+        return kind.key() + " " + Ascii.truncate(maskedTarget(), 100, "...");
     }
 }

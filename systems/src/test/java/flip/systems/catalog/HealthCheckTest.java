@@ -2,6 +2,9 @@ package flip.systems.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.ImmutableList;
+import flip.membership.protocol.Fitness;
+import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -16,6 +19,22 @@ class HealthCheckTest {
             """)
     void theNameOfACheckHasNoPassword(String written, String shown) {
         assertThat(HealthCheck.withoutSecrets(written)).isEqualTo(shown);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            PROCESS | haproxy            | process haproxy
+            PROCESS | mysqld -psecret    | process mysqld ***
+            PROCESS | PASSWORD=secret db | process PASSWORD=***
+            COMMAND | mysql -psecret     | command mysql ***
+            PLUGIN  | redis secret       | plugin redis ***
+            FILE    | /srv/my site/ok    | file /srv/my site/ok
+            """)
+    void aCommandLineInPlaceOfANameIsMasked(HealthCheck.Kind kind, String written, String shown) {
+        Duration second = Duration.ofSeconds(1);
+
+        assertThat(new HealthCheck(kind, ImmutableList.of(written), true, second, second, 1, 1, Fitness.UNFIT))
+                .hasToString(shown);
     }
 
     /** A search that began again at each character would need hours for a word of this length. */

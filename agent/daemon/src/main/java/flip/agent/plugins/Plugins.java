@@ -7,6 +7,7 @@ import flip.agent.os.TextSanitizer;
 import flip.agent.os.Threads;
 import flip.agent.telemetry.Events;
 import flip.plugin.Plugin;
+import flip.systems.catalog.HealthCheck;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -172,7 +173,8 @@ public final class Plugins {
     public Optional<String> whyNotCheck(String name) {
         return byName.get(name) instanceof Plugin.Check
                 ? Optional.empty()
-                : Optional.of("no plugin has the check " + name + ": put its jar into plugins_dir");
+                : Optional.of("no plugin has the check " + HealthCheck.withoutArguments(name)
+                        + ": put its jar into plugins_dir");
     }
 
     /** Runs a health check. It also fails if it hangs, throws, or its plugin is switched off. */

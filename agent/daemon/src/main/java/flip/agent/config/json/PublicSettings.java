@@ -49,7 +49,7 @@ public final class PublicSettings {
     private static final Pattern PROGRAMS = paths(
             ".witness.program",
             SYSTEM + ".(alive|down|driver|check|run|change|notify|fence)",
-            SYSTEM + ".health<item>.(command|process)");
+            SYSTEM + ".health<item>.(command|process|plugin)");
 
     private static final Pattern URLS = paths(SYSTEM + ".(health<item>|check).http");
     private static final Pattern CONFIGS = paths(CONFIG + "<name>");

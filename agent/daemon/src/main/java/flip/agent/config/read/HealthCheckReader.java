@@ -168,7 +168,8 @@ final class HealthCheckReader {
         };
         Optional<String> target = check.text(kind.key(), remedy);
         if (target.isPresent() && !isTarget(kind, target.get())) {
-            String shown = kind == Kind.PROCESS ? SecretMask.inProgram(target.get()) : target.get();
+            String shown =
+                    kind == Kind.PROCESS || kind == Kind.PLUGIN ? SecretMask.inProgram(target.get()) : target.get();
             check.refuse(
                     kind.key(), ProblemText.quoted(shown) + " cannot be checked by \"" + kind.key() + "\"", remedy);
         }

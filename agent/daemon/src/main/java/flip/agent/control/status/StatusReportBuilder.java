@@ -37,7 +37,6 @@ import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServiceRole;
 import flip.systems.catalog.DatumName;
-import flip.systems.catalog.HealthCheck;
 import flip.systems.catalog.Order;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.diagnosis.Diagnosis;
@@ -332,7 +331,7 @@ public final class StatusReportBuilder {
     /** The status needs no token on loopback, so it has neither the query of a URL nor the arguments of a command. */
     private static List<HealthCheckReport> healthChecks(SystemSpec spec) {
         return spec.supervision().health().stream()
-                .map(it -> new HealthCheckReport(it.kind().key(), HealthCheck.withoutSecrets(it.target())))
+                .map(it -> new HealthCheckReport(it.kind().key(), it.maskedTarget()))
                 .toList();
     }
 
