@@ -34,7 +34,7 @@ flip_ready_timeout: 2m
 
 # Set the next four for one run only, with -e.
 
-# Lets the file remove an address or a server, or weaken the protection from two owners.
+# Lets the file remove an address, a server, a check, a user or a step, or weaken the protection against split brain.
 flip_force: false
 
 # Restarts each server, as after an update of Java.

@@ -22,7 +22,7 @@
   no_log: true
   when: flip_may_have_applied
 
-# The file may have added an address, so its undo needs --force.
+# The file may have added an address or a check, so its undo needs --force.
 - name: Apply the previous configuration again
   ansible.builtin.command:
     cmd: flip apply --force /dev/stdin

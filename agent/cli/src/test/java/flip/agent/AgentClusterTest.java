@@ -412,6 +412,27 @@ class AgentClusterTest {
     }
 
     @Test
+    void aReloadRefusesAWeakerProtectionButMayRemoveACheck() throws IOException {
+        startAll();
+        awaitHealthy("flip", "flip1", "flip2");
+        write("flip2", 1, THREE);
+        edit("\"type\"", "\"health\": [{\"file\": \"/usr\"}], \"type\"");
+        order(0, "reload");
+
+        write("flip2", 2, TWO);
+        edit("shard", "replicate");
+        for (String command : List.of("reload --dry-run", "reload")) {
+            assertThat(order(1, command))
+                    .contains("weakens the protection of system ip", "flip apply")
+                    .doesNotContain("removes");
+        }
+        assertThat(report("flip2").configurationVersion()).isEqualTo(1);
+
+        write("flip2", 2, TWO);
+        assertThat(order(0, "reload")).contains("removes the health check `file /usr`");
+    }
+
+    @Test
     void noReportShowsThePasswordOfACheck() throws IOException {
         startAll();
         awaitHealthy("flip", "flip1", "flip2");

@@ -36,7 +36,7 @@ final class SimConfigProposer {
     /** Configuration that an operator applies by command on each host, again and again until it is in force. */
     private final Map<ServerId, String> commands = new TreeMap<>();
 
-    /** File that its operator applies by force if a start has refused it. */
+    /** File that its operator applies by force if a reload or a start has refused it. */
     private String intended = "";
 
     /** Memory of one process. */
@@ -129,9 +129,7 @@ final class SimConfigProposer {
         }
     }
 
-    /**
-     * An operator reloads a file, and runs {@code flip apply --force} if a start has come first, and has refused it.
-     */
+    /** An operator reloads a file, and runs {@code flip apply --force} if the reload or a start has refused it. */
     void apply(SimHost host, String file) {
         intended = file;
         reload(host, file);

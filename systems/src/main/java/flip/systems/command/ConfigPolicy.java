@@ -40,10 +40,20 @@ public final class ConfigPolicy {
         if ((trigger == Trigger.START || trigger == Trigger.RELOAD) && !isNewer(next, inForce)) {
             return Verdict.NOT_NEWER;
         }
-        // A reload needs no --force, because users who come from vippy remove an address by raising the version and
-        // reloading.
-        boolean acceptsRisks = trigger == Trigger.RELOAD || trigger == Trigger.FORCE;
-        return acceptsRisks || risks.isEmpty() ? Verdict.PROPOSE : Verdict.NEEDS_FORCE;
+        return risks.stream().allMatch(it -> accepts(trigger, it)) ? Verdict.PROPOSE : Verdict.NEEDS_FORCE;
+    }
+
+    /** Returns whether a configuration with this risk may be proposed. */
+    public static boolean accepts(Trigger trigger, Risk risk) {
+        Risk.Category category = risk.kind().category();
+        return switch (trigger) {
+            case FORCE -> true;
+            case APPLY -> false;
+            // Users who come from vippy remove an address by raising the version and reloading.
+            case RELOAD -> category != Risk.Category.WEAKER_PROTECTION;
+            // A missing setting suggests an outdated file, but a start only takes one with a higher version.
+            case START -> category == Risk.Category.REMOVED_SETTING;
+        };
     }
 
     /** Returns whether a file has a higher {@code version} than the configuration in force. */

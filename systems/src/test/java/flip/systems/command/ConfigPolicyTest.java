@@ -8,6 +8,7 @@ import flip.systems.catalog.ClusterSpec;
 import flip.systems.command.ConfigPolicy.Trigger;
 import flip.systems.command.ConfigPolicy.Verdict;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -15,17 +16,25 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ConfigPolicyTest {
     @ParameterizedTest
     @CsvSource({
-        "START,  5, false, NOT_NEWER",
-        "START,  6, false, PROPOSE",
-        "START,  6, true,  NEEDS_FORCE",
-        "RELOAD, 5, false, NOT_NEWER",
-        "RELOAD, 6, true,  PROPOSE",
-        "APPLY,  0, false, PROPOSE",
-        "APPLY,  6, true,  NEEDS_FORCE",
-        "FORCE,  0, true,  PROPOSE"
+        "START,  5,                     , NOT_NEWER",
+        "START,  6,                     , PROPOSE",
+        "START,  6, DATUM_REMOVED,        NEEDS_FORCE",
+        "START,  6, KERNEL_LEASE_REMOVED, NEEDS_FORCE",
+        "START,  6, HEALTH_CHECK_REMOVED, PROPOSE",
+        "RELOAD, 5,                     , NOT_NEWER",
+        "RELOAD, 6, DATUM_REMOVED,        PROPOSE",
+        "RELOAD, 6, SERVER_REMOVED,       PROPOSE",
+        "RELOAD, 6, HEALTH_CHECK_REMOVED, PROPOSE",
+        "RELOAD, 6, KERNEL_LEASE_REMOVED, NEEDS_FORCE",
+        "RELOAD, 6, GATEWAY_WITNESS,      NEEDS_FORCE",
+        "APPLY,  0,                     , PROPOSE",
+        "APPLY,  6, DATUM_REMOVED,        NEEDS_FORCE",
+        "APPLY,  6, HEALTH_CHECK_REMOVED, NEEDS_FORCE",
+        "FORCE,  0, KERNEL_LEASE_REMOVED, PROPOSE"
     })
-    void theTriggerTheVersionAndTheEffectDecide(Trigger trigger, long version, boolean removes, Verdict verdict) {
-        List<Risk> risks = removes ? List.of(new Risk(Risk.Kind.DATUM_REMOVED, "10.0.0.50")) : List.of();
+    void theTriggerTheVersionAndTheEffectDecide(
+            Trigger trigger, long version, Risk.@Nullable Kind risk, Verdict verdict) {
+        List<Risk> risks = risk == null ? List.of() : List.of(new Risk(risk, "any"));
 
         assertThat(ConfigPolicy.decide(trigger, file(5), file(version), risks)).isEqualTo(verdict);
     }

@@ -74,7 +74,7 @@ public sealed interface AdminCommand {
     /**
      * Replaces the configuration with this text.
      *
-     * @param force whether it may remove a datum or a server, or weaken the protection from two owners
+     * @param force whether it may make a change that has a {@code Risk}, such as removing an address or a check
      */
     record Apply(String configuration, boolean force) implements AdminCommand {}
 

@@ -284,7 +284,8 @@ class AnsibleTest {
         server("web2").awaitSuccess("ls /run/flip/checked");
 
         project.write(FILE, previous);
-        project.play();
+        assertThat(project.failingPlay()).contains("removes the health check", "may be outdated");
+        project.play("-e", "flip_force=true");
         assertThat(onAll("flip config --diff; flip config")).noneMatch(it -> it.contains("is_fine"));
     }
 

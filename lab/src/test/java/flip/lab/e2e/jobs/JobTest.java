@@ -185,7 +185,11 @@ class JobTest {
         int job = awaitWriter("flip1", 0);
         file.json().addProperty("guard", 400);
         file.json().addProperty("version", 2);
-        fixture.agents().reload("flip1", file);
+        fixture.ask(
+                "flip1",
+                "apply",
+                "--force",
+                fixture.script("next.json", file.json().toString(), "rw-------"));
         for (String server : List.of("flip", "flip1", "flip2")) {
             fixture.awaitStatus(server, status -> status.configurationVersion() == 2);
         }

@@ -26,9 +26,9 @@ import picocli.CommandLine.Parameters;
                     + " not have to contain the cluster key or a higher `version`. Drains, moves and a pause are not"
                     + " affected.",
             "For a risky change, --yes is not enough: you must confirm it at the prompt, or use --force. A"
-                    + " change is risky if it removes an address, a job or a server, weakens the protection against"
-                    + " split brain, or adds a health check that fails on every server, or a role check that"
-                    + " fails on the present owner."
+                    + " change is risky if it removes an address, a job, a server, a check, a `user` or a step,"
+                    + " weakens the protection against split brain, or adds a health check that fails on every"
+                    + " server, or a role check that fails on the present owner."
         },
         footer = {"  flip apply", "  flip config > new.json", "  flip apply new.json"})
 final class ApplyCommand implements Callable<Integer> {

@@ -16,8 +16,9 @@ import picocli.CommandLine.Mixin;
             "`systemctl reload flip` runs this command. The list of allowed `programs` takes effect at once"
                     + " on this server, and so does the cluster key, unless it has been replaced with `flip key`.",
             "The cluster's settings are applied to all servers only if the file's `version` is higher than"
-                    + " the active one. Nobody is asked, even if the change removes something. If the file differs"
-                    + " but its `version` is not higher, the exit code is 2, and you need `flip apply`."
+                    + " the active one. Nobody is asked, even if the change removes something, but a file that"
+                    + " weakens the protection against split brain is refused, and needs `flip apply`. If the file"
+                    + " differs but its `version` is not higher, the exit code is 2, and you need `flip apply`."
         },
         footer = {"  flip reload"})
 final class ReloadCommand implements Callable<Integer> {

@@ -65,11 +65,11 @@ public final class ConfigPlanner {
             throw new RefusedChangeException(name + " " + why);
         });
         if (verdict == Verdict.NEEDS_FORCE) {
-            throw new RefusedChangeException(name + " " + String.join("; it ", clauses(risks))
-                    + (trigger == Trigger.START
-                            ? ". An agent does not apply such a change when it starts. If you want"
-                                    + " it, run `flip apply`"
-                            : ". If you want that, add --force"));
+            List<Risk> refused = risks.stream()
+                    .filter(it -> !ConfigPolicy.accepts(trigger, it))
+                    .toList();
+            throw new RefusedChangeException(
+                    name + " " + String.join("; it ", clauses(refused)) + ". " + remedy(trigger));
         }
         List<String> differences =
                 ConfigDifferences.lines(agreed.text(), wanted.configuration().text());
@@ -99,6 +99,16 @@ public final class ConfigPlanner {
                 .map(it -> "this change " + it)
                 .toList();
         return new ConfigPlan(draft.configure(next), differences, warnings, checked.silent());
+    }
+
+    private static String remedy(Trigger trigger) {
+        return switch (trigger) {
+            case START -> "An agent does not apply such a change when it starts. If you want it, run `flip apply`";
+            case RELOAD -> "A reload does not apply such a change. If you want it, run `flip apply`";
+            case APPLY, FORCE ->
+                "The file may be outdated: `flip config --diff=FILE` compares it with the active configuration."
+                        + " If you want this change, add --force";
+        };
     }
 
     private ClusterSpec withVersion(ClusterSpec spec, long version) {
@@ -160,10 +170,14 @@ public final class ConfigPlanner {
     private static List<String> clauses(List<Risk> risks) {
         ListMultimap<Risk.Kind, String> subjects =
                 MultimapBuilder.enumKeys(Risk.Kind.class).arrayListValues().build();
-        risks.forEach(it -> subjects.put(it.kind(), it.subject()));
+        risks.forEach(it -> subjects.put(it.kind(), subject(it)));
         return subjects.keySet().stream()
                 .map(kind -> clause(kind, ConfigDifferences.sentence(subjects.get(kind))))
                 .toList();
+    }
+
+    private static String subject(Risk risk) {
+        return risk.part().isEmpty() ? risk.subject() : "`" + risk.part() + "` of system " + risk.subject();
     }
 
     private static String clause(FailedCheck failed) {
@@ -192,6 +206,11 @@ public final class ConfigPlanner {
         return switch (kind) {
             case DATUM_REMOVED -> "removes " + subjects;
             case SERVER_REMOVED -> "removes the server " + subjects;
+            case HEALTH_CHECK_REMOVED -> "removes the health check " + subjects;
+            case CHECK_REMOVED -> "removes the `check` of system " + subjects;
+            case USER_REMOVED -> "removes the `user` of system " + subjects;
+            case HEALTH_CHECK_USER_REMOVED -> "removes the `user` of the health check " + subjects;
+            case STEP_REMOVED -> "removes the step " + subjects;
             case REPLICATED -> weakens + "`replicate` puts it on every server";
             case FREEZE -> weakens + "`no_quorum_policy` changes from `stop` to `freeze`";
             case DRIVER_REMOVED -> weakens + "without a driver, nothing is released when the agent is killed";

@@ -87,6 +87,67 @@ class ApplyTest {
         assertThat(cluster.now().fileVersion()).isEqualTo(1);
     }
 
+    /** Gives the system ip these settings beside its driver. */
+    private static String withSettings(String settings) {
+        return FILE.replace("'driver'", settings + (settings.isEmpty() ? "" : ", ") + "'driver'")
+                .replace("'data': ['10", "'type': 'singleton', 'data': ['10");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            'health': [{'tcp': 'h:1'}, {'file': '/x'}]    | ""                            | `tcp h:1` of system ip, `file /x`
+            'health': [{'tcp': 'h:1'}, {'tcp': 'h:2'}]    | 'health': [{'tcp': 'h:2', 'fall': 9}] | removes the health check `tcp h:1` of system ip.
+            'health': [{'tcp': 'h:1'}, {'file': '/x'}]    | 'health': [{'file': '/y'}]    | removes the health check `tcp h:1` of system ip.
+            'health': [{'process': 'db -psecret'}]        | ""                            | `process db ***`
+            'check': 'up'                                 | 'health': [{'tcp': 'h:1'}]    | removes the `check` of system ip
+            'check': {'tcp': 'h:1'}                       | ""                            | removes the `check` of system ip
+            'check': 'up', 'user': 'nobody'               | 'check': 'up'                 | removes the `user` of system ip
+            'health': [{'command': 'up', 'user': 'nobody'}] | 'health': [{'command': 'up'}] | `user` of the health check `command up`
+            'alive': 'up', 'down': 'down'                 | ""                            | removes the step `alive` of system ip
+            'run': 'up'                                   | ""                            | removes the step `run` of system ip
+            'unit': 'app.service'                         | ""                            | removes the step `unit` of system ip
+            """)
+    void aFileThatLacksACheckAUserOrAStepNeedsForce(String active, String outdated, String removal) {
+        cluster.document = firstDocument(withSettings(active));
+
+        assertThatThrownBy(() -> apply(withSettings(outdated), false))
+                .hasMessageContainingAll(removal, "may be outdated", "flip config --diff", "--force");
+        assertThat(cluster.now().revision()).isZero();
+
+        assertThat(apply(withSettings(outdated), true).warnings()).anyMatch(it -> (it + ".").contains(removal));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            'health': [{'tcp': 'h:1'}]                      | 'health': [{'file': '/x'}]
+            'health': [{'tcp': 'h:1'}, {'file': '/x'}]      | 'health': [{'file': '/y'}, {'tcp': 'h:1', 'fall': 9}]
+            'health': [{'command': 'up', 'user': 'nobody'}] | 'health': [{'tcp': 'h:1'}]
+            'health': [{'command': 'up', 'user': 'nobody'}] | 'health': [{'command': 'up', 'user': 'daemon'}]
+            'check': {'tcp': 'h:1'}                         | 'check': 'up'
+            'check': 'up', 'user': 'nobody'                 | 'check': 'up', 'user': 'daemon'
+            'run': 'up'                                     | 'alive': 'up', 'down': 'down'
+            """)
+    void editingOrReplacingNeedsNoForce(String before, String after) {
+        cluster.document = firstDocument(withSettings(before));
+
+        assertThat(apply(withSettings(after), false).outcome()).isEqualTo(CommandResponse.DONE);
+    }
+
+    /** A reload accepts the removal of the former entries, so only these warnings make it refuse such a file. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            'ip': {'driver'                | 'vip': {'driver'
+            ['10.0.0.50', '10.0.0.51/24'] | ['10.0.0.50/24', '10.0.0.51']
+            """)
+    void anAddressThatIsRenamedStillCountsAsWeakened(String old, String replacement) {
+        String renamed = FILE.replace(old, replacement);
+        String text = replacement.contains("vip") ? renamed.replace("['ip',", "['vip',") : renamed;
+
+        assertThatThrownBy(() -> apply(text, false)).message().doesNotContain("weakens");
+        assertThatThrownBy(() -> apply(text.replace("'ip_driver'", "'ip_driver', 'kernel_lease': false"), false))
+                .hasMessageContaining("loses a `kernel_lease`");
+    }
+
     private static String pair(String witness) {
         return """
                 {'witness': %s,
