@@ -185,6 +185,49 @@ class SystemdTest {
     }
 
     @Test
+    void theScriptHelperIsSparedWithAnyDataDirAndSaysWhenItCannotAnnounceItself() {
+        host.run("echo FLIP_ARCHIVE=no >>/etc/default/flip; mkdir -m 700 /etc/flip/scripts /var/elsewhere");
+        script("up", "touch /run/up");
+        script("down", """
+                [ -e /run/up ] || exit 0
+                until [ -e /run/releasing ]; do sleep 0.05; done
+                rm /run/up
+                """);
+        host.write("/etc/flip/flip.json", """
+                {"id": "web1", "key": "%s", "mature": 0, "data_dir": "/var/elsewhere",
+                 "servers": {"web1": {"ip": "10.0.0.1", "port": 220, "systems": ["own"]}},
+                 "cluster": {"system": {"own": {"alive": "up", "down": "down", "timeout": "2 min", "data": ["x"]}}}}
+                """.formatted(key));
+        // The command stands for `flip release`, so that only the helper can run `down`.
+        dropIn("Restart=no\nExecStopPost=\nExecStopPost=/usr/lib/flip/bin/after-stop /bin/touch /run/releasing");
+
+        killTheAgentOfTheScriptHelper();
+
+        host.run("test ! -e /run/up");
+
+        host.run("""
+                rm /run/releasing; : >/run/flip.log
+                mkdir /var/elsewhere/flip%2Fscripts.lock.last.new
+                perl -MIO::Socket::UNIX -e '$log = IO::Socket::UNIX->new(Type => SOCK_DGRAM, Local => "/dev/log");
+                    $| = 1; print "$line\\n" while $log->recv($line, 4096), 1' >/run/syslog 2>&1 &
+                """);
+        host.awaitSuccess("test -S /dev/log");
+
+        killTheAgentOfTheScriptHelper();
+
+        host.awaitSuccess("grep 'cannot write.*/var/elsewhere/.*Is a directory' /run/syslog");
+        assertThat(host.log()).contains("the script helper has not announced");
+    }
+
+    private void killTheAgentOfTheScriptHelper() {
+        host.run("systemctl start flip");
+        host.awaitSuccess("grep 'the script helper, process .* is ready' /run/flip.log");
+        host.awaitSuccess("test -e /run/up && flip status | grep -w held");
+        host.run("kill -KILL " + AGENT);
+        host.awaitSuccess("systemctl is-failed flip");
+    }
+
+    @Test
     void theUnitIsReadyWithoutAQuorumFailsABadReloadAndRestartsAHungAgent() {
         host.run("echo FLIP_ARCHIVE=no >>/etc/default/flip");
         String file = """

@@ -8,7 +8,6 @@ import flip.agent.os.Threads;
 import flip.agent.process.ProcessTree;
 import flip.systems.catalog.DatumName;
 import flip.systems.event.RunOutcome;
-import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -94,7 +93,10 @@ public final class FormerHelper {
                 await(note.limit(), () -> !ProcFs.canStillAct(helper));
             });
             if (ProcFs.canStillAct(helper)) {
-                log.warn("the script helper of the former agent hangs, so flip kills its process {}", helper.pid());
+                log.warn(
+                        "the script helper of the former agent {}, so flip kills its process {}",
+                        items.isDone() ? "hangs" : "hangs or cannot write " + LastAttempt.file(dataDir),
+                        helper.pid());
                 new ProcessTree(helper).kill();
             }
         } finally {
@@ -115,11 +117,12 @@ public final class FormerHelper {
 
     /** The outcomes count only once, because the items may be started again afterwards. */
     private void takeOutcomes() {
-        File file = LastAttempt.file(dataDir).toFile();
+        long writtenMillis = LastAttempt.file(dataDir).toFile().lastModified();
         Optional<LastAttempt> note = LastAttempt.read(dataDir);
-        boolean isRecent = Math.abs(System.currentTimeMillis() - file.lastModified()) < MAX_AGE.toMillis();
-        Map<DatumName, RunOutcome> known =
-                file.delete() && isRecent ? note.map(LastAttempt::outcomes).orElse(Map.of()) : Map.of();
+        boolean isRecent = Math.abs(System.currentTimeMillis() - writtenMillis) < MAX_AGE.toMillis();
+        Map<DatumName, RunOutcome> known = LastAttempt.delete(dataDir) && isRecent
+                ? note.map(LastAttempt::outcomes).orElse(Map.of())
+                : Map.of();
         outcomes.complete(known);
         items.complete(known.keySet());
     }

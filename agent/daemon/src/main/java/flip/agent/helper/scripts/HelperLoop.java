@@ -1,14 +1,20 @@
 package flip.agent.helper.scripts;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import flip.agent.config.value.LogSettings;
 import flip.agent.helper.io.LineChannel;
 import flip.agent.kernel.ErrnoException;
 import flip.agent.kernel.Kernel;
+import flip.agent.kernel.UnixDatagramSocket;
 import flip.agent.os.Threads;
 import flip.agent.script.ItemRunner;
 import flip.agent.script.ScriptResolver;
 import flip.agent.script.ScriptRunner;
 import flip.agent.script.StartedScripts;
 import flip.membership.protocol.Moment;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -24,6 +30,9 @@ import java.util.concurrent.TimeUnit;
 final class HelperLoop {
     /** Longest wait for the disk before the helper exits. */
     private static final long NOTE_TIMEOUT_SECONDS = 1;
+
+    /** Begins a warning of the facility "daemon" in syslog(3). */
+    private static final String SYSLOG_HEADER = "<28>flip: ";
 
     private final Kernel kernel;
     private final LineChannel agent;
@@ -86,15 +95,32 @@ final class HelperLoop {
                 items.marks(setup.markPrefix()),
                 items.names(),
                 Map.of());
-        CompletableFuture<?> noted = Threads.supplyAsync(() -> begun.write(setup.dataDir()));
+        CompletableFuture<?> noted = Threads.supplyAsync(() -> write(begun, setup.dataDir()));
         for (items.release(); !items.isFinished(); items.release()) {
             awaitWork(items);
         }
         LastAttempt ended = begun.with(items.outcomes());
-        noted.thenCompose(_ -> Threads.supplyAsync(() -> ended.write(setup.dataDir())))
+        noted.thenCompose(_ -> Threads.supplyAsync(() -> write(ended, setup.dataDir())))
                 .exceptionally(noThread -> false)
                 .completeOnTimeout(false, NOTE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .join();
+    }
+
+    /** Returns whether the note was written. A failure goes to syslog, because no agent reads our output any more. */
+    private static boolean write(LastAttempt note, Path dataDir) {
+        try {
+            note.write(dataDir);
+            return true;
+        } catch (IOException e) {
+            String warning = "the script helper cannot write the note of its last attempt, so it may be killed,"
+                    + " and `down` may run again: " + e;
+            try (UnixDatagramSocket syslog = UnixDatagramSocket.connect(LogSettings.DEV_LOG.path())) {
+                syslog.send((SYSLOG_HEADER + warning).getBytes(UTF_8));
+            } catch (IOException noSyslog) {
+                System.err.println("flip helper: " + warning); // An agent that is still stopping logs this.
+            }
+            return false;
+        }
     }
 
     private void awaitWork(HeldItems items) throws ErrnoException {

@@ -19,7 +19,9 @@ import java.util.Optional;
  * helper's lock, and tells {@code bin/after-stop} and {@link FormerHelper} for how long to wait, and for which items.
  * The helper writes it again when it has the outcomes.
  *
- * <p>The first line is {@code PID SECONDS MARKS}, which the shell script reads. Each item has a line of its own.
+ * <p>The first line is {@code PID SECONDS MARKS}, and each item has a line of its own. The shell script runs as root
+ * and cannot find out where data_dir is, so it reads the first line in the unit's {@code StateDirectory=}. If that is
+ * not data_dir, it gets a copy of the line.
  *
  * @param limit the time after which the helper counts as hung
  * @param marks a regular expression for {@code FLIP_RUN} in the processes that the shell script has to spare
@@ -34,20 +36,44 @@ record LastAttempt(long pid, Duration limit, String marks, List<DatumName> items
         return new LastAttempt(pid, limit, marks, items, known);
     }
 
-    /** Returns whether the note was written. Without it, the helper is killed soon, and others run {@code down}. */
-    boolean write(Path dataDir) {
+    /** Writes the note. Without it, the helper is killed soon, and others run {@code down}. */
+    void write(Path dataDir) throws IOException {
         List<String> lines = new ArrayList<>(List.of(Words.line(pid, limit.toSeconds(), marks)));
         for (DatumName item : items) {
             RunOutcome outcome = outcomes.get(item);
             lines.add(outcome == null ? Words.line(item, false) : Words.line(item, true, outcome));
         }
+        replace(file(dataDir), lines);
+        Optional<Path> copy = copyForAfterStop(dataDir);
+        if (copy.isPresent()) {
+            replace(copy.get(), lines.subList(0, 1));
+        }
+    }
+
+    /** Deletes the note, and returns whether there was one. */
+    static boolean delete(Path dataDir) {
+        boolean existed = file(dataDir).toFile().delete();
+        copyForAfterStop(dataDir).ifPresent(it -> it.toFile().delete());
+        return existed;
+    }
+
+    private static Optional<Path> copyForAfterStop(Path dataDir) {
+        return Optional.ofNullable(System.getenv("STATE_DIRECTORY"))
+                .map(it -> Path.of(it.split(":", 2)[0]))
+                .filter(it -> !isSameFolder(it, dataDir))
+                .map(LastAttempt::file);
+    }
+
+    private static boolean isSameFolder(Path one, Path other) {
         try {
-            Path written = Files.write(Path.of(file(dataDir) + ".new"), lines);
-            Files.move(written, file(dataDir), StandardCopyOption.ATOMIC_MOVE);
-            return true;
-        } catch (IOException e) {
+            return Files.isSameFile(one, other);
+        } catch (IOException missing) {
             return false;
         }
+    }
+
+    private static void replace(Path file, List<String> lines) throws IOException {
+        Files.move(Files.write(Path.of(file + ".new"), lines), file, StandardCopyOption.ATOMIC_MOVE);
     }
 
     /** Reads the note. The result is empty if there is none, or if a power cut has damaged it. */
