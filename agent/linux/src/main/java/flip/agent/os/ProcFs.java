@@ -86,6 +86,11 @@ public final class ProcFs {
         return false;
     }
 
+    /** Returns whether this process's user has started a process. A setuid program belongs to whoever called it. */
+    public static boolean isOfOwnUser(ProcessHandle process) {
+        return text(folder(process).resolve("status")).contains("\nUid:\t" + ownStatus("Uid") + "\t");
+    }
+
     /** Returns the first value of a line in {@code /proc/self/status}, or "". */
     static String ownStatus(String name) {
         return text(ALL.resolve("self/status"))

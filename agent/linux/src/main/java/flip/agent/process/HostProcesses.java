@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -83,15 +84,17 @@ public final class HostProcesses {
      * Kills each process whose mark begins with a prefix, with its descendants. It dies as soon as it is found, because
      * the next read may wait for ever.
      *
-     * @return whether any was left that this process may kill
+     * @param counts is asked about each process before it is killed
+     * @return whether any was left that counts, and that this process may kill
      */
-    public static boolean sweep(String variable, String prefix) {
+    public static boolean sweep(String variable, String prefix, Predicate<ProcessHandle> counts) {
         boolean found = false;
         for (Path folder : ProcFs.numbered(ProcFs.ALL)) {
             // First the handle: a process can delay the reading until its id belongs to another.
             Optional<ProcessHandle> process = ProcFs.handle(folder);
             if (process.isPresent() && markOf(variable, process.get()).startsWith(prefix)) {
-                found |= new ProcessTree(process.get()).kill();
+                boolean isCounted = counts.test(process.get());
+                found |= new ProcessTree(process.get()).kill() && isCounted;
             }
         }
         return found;

@@ -120,7 +120,7 @@ class HostProcessesTest {
 
             assertThat(new HostProcesses(VARIABLE, warnings::add).marked("huge"))
                     .hasSizeBetween(1, 6);
-            assertThat(HostProcesses.sweep(VARIABLE, "hug")).isTrue();
+            assertThat(HostProcesses.sweep(VARIABLE, "hug", _ -> true)).isTrue();
             await().atMost(30, SECONDS).until(() -> all.stream().noneMatch(Process::isAlive));
         } finally {
             all.forEach(Process::destroy);

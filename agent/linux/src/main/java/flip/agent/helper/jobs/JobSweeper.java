@@ -13,8 +13,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -29,6 +32,12 @@ public final class JobSweeper {
 
     private static final Pattern MARK = Pattern.compile("flip-job-.+-(\\d{1,9})-\\d+");
     private static final Duration RETRY_DELAY = Duration.ofMillis(5);
+
+    /**
+     * The mark is no secret, so any user could keep a sweep from ending by starting one marked process after the other.
+     * A process of another user that first appears after so many rounds is still killed, but no longer waited for.
+     */
+    private static final int MAX_FOREIGN_ROUNDS = 20;
 
     private final String prefix;
     private final Optional<Cgroup> parent = Cgroup.delegated();
@@ -56,7 +65,13 @@ public final class JobSweeper {
 
     /** Kills all processes of the owner, and removes its cgroups. Returns whether that was done by the deadline. */
     public boolean sweep(Kernel kernel, Moment deadline) throws ErrnoException {
-        while (killRemaining()) {
+        Set<ProcessHandle> seenEarly = new HashSet<>();
+        Predicate<ProcessHandle> early = process -> {
+            seenEarly.add(process);
+            return true;
+        };
+        Predicate<ProcessHandle> late = process -> seenEarly.contains(process) || ProcFs.isOfOwnUser(process);
+        for (long round = 0; killRemaining(round < MAX_FOREIGN_ROUNDS ? early : late); round++) {
             if (kernel.now().isAfter(deadline)) {
                 return false;
             }
@@ -79,9 +94,9 @@ public final class JobSweeper {
     }
 
     /** Returns whether anything was left. The steps that may hang come last. */
-    private boolean killRemaining() {
+    private boolean killRemaining(Predicate<ProcessHandle> counts) {
         boolean found = parent.isPresent() && killCgroups(parent.get());
-        found |= HostProcesses.sweep(VARIABLE, prefix);
+        found |= HostProcesses.sweep(VARIABLE, prefix, counts);
         String noted = note.map(ProcFs::text).orElse("");
         found |= noted.matches("/[ -~]+") && killCgroups(new Cgroup(Path.of(noted)));
         return found;
