@@ -10,6 +10,7 @@ import flip.agent.os.Threads;
 import flip.systems.catalog.HealthCheck;
 import flip.systems.catalog.HttpOptions;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -32,6 +33,9 @@ public final class BuiltInCheck {
 
     /** Words by which bin/flip marks the command line of each of flip's JVMs. */
     private static final Pattern OWN_JVM = Pattern.compile("\0(-Dflip\\.home=|flip\\.agent\\.helper\\.)");
+
+    /** Any user can give a process the name that a check looks for, and a command line that would fill the heap. */
+    private static final int MAX_COMMAND_LINE_BYTES = 64 * 1024;
 
     /** Process that was found last. A search through all processes in each try would cost too much. */
     private volatile Optional<String> pid = Optional.empty();
@@ -161,8 +165,12 @@ public final class BuiltInCheck {
     }
 
     private static boolean isOfFlip(String process) throws IOException {
-        return process.equals(Long.toString(ProcessHandle.current().pid()))
-                || OWN_JVM.matcher(Files.readString(Path.of("/proc", process, "cmdline"), StandardCharsets.ISO_8859_1))
-                        .find();
+        if (process.equals(Long.toString(ProcessHandle.current().pid()))) {
+            return true;
+        }
+        try (InputStream words = Files.newInputStream(Path.of("/proc", process, "cmdline"))) {
+            return OWN_JVM.matcher(new String(words.readNBytes(MAX_COMMAND_LINE_BYTES), StandardCharsets.ISO_8859_1))
+                    .find();
+        }
     }
 }

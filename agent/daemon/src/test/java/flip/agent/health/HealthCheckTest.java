@@ -83,6 +83,20 @@ class HealthCheckTest {
     }
 
     @Test
+    void onlyTheBeginningOfAHugeCommandLineIsRead() throws IOException {
+        String name = "big" + ProcessHandle.current().pid();
+        Path program = Files.createSymbolicLink(folder.resolve(name), Path.of("/bin/sh"));
+        Process process = new ProcessBuilder(
+                        program.toString(), "-c", "read -r never", "x".repeat(100_000), "-Dflip.home=/opt/flip")
+                .start();
+        try {
+            assertThat(failure(Kind.PROCESS, name)).isEmpty();
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    @Test
     void aCommandLineInThePlaceOfAProcessNameIsExplainedButNotShown() {
         HealthCheck check = new HealthCheck(
                 Kind.PROCESS,
