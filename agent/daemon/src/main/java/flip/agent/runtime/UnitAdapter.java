@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,6 +54,11 @@ final class UnitAdapter implements NodeAdapter {
     private final Set<String> gated = new HashSet<>();
     private List<SystemSpec> inspected = List.of();
     private List<SystemSpec> usable = List.of();
+    private List<Problem> faults = List.of();
+
+    /** What went wrong in the last scan. A failure that lasts is logged only once. */
+    private Set<String> failures = Set.of();
+
     private long inspectAtNanos = System.nanoTime();
 
     UnitAdapter(Settings settings, ProgramRunner programs, Consumer<Event> node) {
@@ -88,25 +94,40 @@ final class UnitAdapter implements NodeAdapter {
     }
 
     private void scan() {
-        try {
-            List<SystemSpec> current = systems;
-            if (!current.equals(inspected) || System.nanoTime() - inspectAtNanos >= 0) {
-                inspect(current);
-            }
-            Set<String> configured = new HashSet<>();
-            for (SystemSpec system : usable) {
-                configured.addAll(UnitRequirements.units(system));
-                closeGates(system);
-            }
-            gated.addAll(configured);
-            for (String unit : List.copyOf(gated)) {
+        List<SystemSpec> current = systems;
+        if (!current.equals(inspected) || System.nanoTime() - inspectAtNanos >= 0) {
+            inspect(current);
+        }
+        List<Problem> unclosed = new ArrayList<>();
+        Set<String> configured = new HashSet<>();
+        for (SystemSpec system : usable) {
+            configured.addAll(UnitRequirements.units(system));
+            closeGates(system).ifPresent(it -> unclosed.add(unsafe(system, it)));
+        }
+        problems = Stream.concat(faults.stream(), unclosed.stream()).distinct().toList();
+        gated.addAll(configured);
+        Set<String> failed = new HashSet<>(removeGatesExcept(configured));
+        unclosed.forEach(it -> failed.add(it.message()));
+        // The agent's stop interrupts a call of systemctl, which is no fault.
+        if (!thread.isShutdown()) {
+            failed.stream().filter(it -> !failures.contains(it)).forEach(it -> log.warn("{}", it));
+        }
+        failures = failed;
+    }
+
+    /** Gives the units that are no longer configured back to the administrator, and returns the failures. */
+    private List<String> removeGatesExcept(Set<String> configured) {
+        List<String> failed = new ArrayList<>();
+        for (String unit : List.copyOf(gated)) {
+            try {
                 if (!configured.contains(unit) && new UnitGate(unit).remove()) {
                     gated.remove(unit);
                 }
+            } catch (IOException e) {
+                failed.add("flip no longer manages " + unit + ", but cannot let systemd start it again: " + e);
             }
-        } catch (IOException e) {
-            log.debug("the units are scanned again in a moment: {}", e.getMessage());
         }
+        return failed;
     }
 
     private void inspect(List<SystemSpec> current) {
@@ -119,10 +140,9 @@ final class UnitAdapter implements NodeAdapter {
                 prepared.add(system);
                 fault = installGates(system).or(() -> UnitRequirements.fault(system));
             }
-            fault.ifPresent(
-                    it -> found.add(Problem.of(ProblemCode.UNIT_UNSAFE, it).with("system", system.name())));
+            fault.ifPresent(it -> found.add(unsafe(system, it)));
         }
-        problems = List.copyOf(found);
+        faults = found;
         inspected = current;
         usable = prepared;
         inspectAtNanos = System.nanoTime() + INSPECTION_PERIOD.toNanos();
@@ -133,25 +153,46 @@ final class UnitAdapter implements NodeAdapter {
             UnitGate.install(UnitRequirements.units(system));
             return Optional.empty();
         } catch (IOException e) {
-            return Optional.of(
-                    "flip cannot keep systemd from starting " + system.unit().orElseThrow() + ": " + e.getMessage());
+            return cannotGate(system, e);
         }
     }
 
-    /** A copy that runs already keeps its gate open, so that it goes on working until it has an owner. */
-    private void closeGates(SystemSpec system) throws IOException {
+    private static Optional<String> cannotGate(SystemSpec system, IOException cause) {
+        return Optional.of(
+                "flip cannot keep systemd from starting " + system.unit().orElseThrow() + ": " + cause.getMessage());
+    }
+
+    private static Problem unsafe(SystemSpec system, String message) {
+        return Problem.of(ProblemCode.UNIT_UNSAFE, message).with("system", system.name());
+    }
+
+    /**
+     * Closes the gates of a system, and returns why it could not. A copy that runs already keeps its gate open, so that
+     * it goes on working until it has an owner.
+     */
+    private Optional<String> closeGates(SystemSpec system) {
         List<String> open = UnitRequirements.units(system).stream()
                 .filter(it -> !new UnitGate(it).isInUse())
                 .toList();
-        for (var unit : Systemctl.show(open, "ActiveState").entrySet()) {
-            if (unit.getValue().isStopped()) {
-                new UnitGate(unit.getKey()).closeUnlessHeld();
-            } else {
-                system.data()
-                        .filter(it -> UnitNames.instantiate(system.unit().orElseThrow(), it.id())
-                                .equals(unit.getKey()))
-                        .forEach(it -> node.accept(new Event.Found(system.name(), it.id())));
+        try {
+            List<String> stopped = new ArrayList<>();
+            for (var unit : Systemctl.show(open, "ActiveState").entrySet()) {
+                if (unit.getValue().isStopped()) {
+                    stopped.add(unit.getKey());
+                } else {
+                    system.data()
+                            .filter(it -> UnitNames.instantiate(system.unit().orElseThrow(), it.id())
+                                    .equals(unit.getKey()))
+                            .forEach(it -> node.accept(new Event.Found(system.name(), it.id())));
+                }
             }
+            // This comes last, so that the node hears of each running copy even if /run is full.
+            for (String unit : stopped) {
+                new UnitGate(unit).closeUnlessHeld();
+            }
+            return Optional.empty();
+        } catch (IOException e) {
+            return cannotGate(system, e);
         }
     }
 }

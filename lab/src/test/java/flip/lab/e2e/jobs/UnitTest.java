@@ -3,6 +3,7 @@ package flip.lab.e2e.jobs;
 import static flip.lab.e2e.jobs.UnitHosts.AGENT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flip.lab.e2e.fixture.ClusterKeys;
 import flip.lab.e2e.fixture.NeedsNamespaces;
 import flip.lab.e2e.fixture.SystemdHost;
 import java.util.List;
@@ -47,5 +48,32 @@ class UnitTest {
 
         host.run("kill -CONT " + AGENT);
         hosts.awaitOwner("billing", "web1");
+    }
+
+    @Test
+    void aGateThatCannotBeClosedIsReportedAndTheOtherSystemsStillGetTheirs() {
+        SystemdHost host = hosts.host("web1");
+        // Without the second server there is no quorum, so this one stays a standby.
+        host.write("/etc/flip/flip.json", """
+                {"key": "%s",
+                 "servers": {"web1": {"ip": "%s", "port": 2200, "systems": ["a", "b"]},
+                             "web2": {"ip": "%2$s", "port": 2201}},
+                 "cluster": {"system": {"a": {"unit": "worker@a.service"}, "b": {"unit": "worker@b.service"}}}}
+                """.formatted(
+                        ClusterKeys.newKey(), hosts.network().server("web1").ip()));
+        host.write("/usr/local/bin/systemctl", """
+                #!/bin/sh
+                case $* in *=Id,ActiveState\\ *worker@a.service) echo "no answer today" >&2; exit 1 ;; esac
+                exec /bin/systemctl "$@"
+                """);
+        host.run("chmod 755 /usr/local/bin/systemctl; systemctl start flip");
+
+        host.awaitSuccess("test -e /run/flip-units/worker@b.service.blocked");
+        host.awaitSuccess("flip status --json | grep 'cannot keep systemd from starting worker@a.*no answer today'");
+        host.awaitSuccess("grep 'cannot keep systemd from starting worker@a.*no answer today' /run/flip.log");
+
+        host.run("rm /usr/local/bin/systemctl");
+        host.awaitSuccess("test -e /run/flip-units/worker@a.service.blocked");
+        host.awaitSuccess("! flip status --json | grep unit_unsafe");
     }
 }
