@@ -26,6 +26,7 @@ other programs.
 %install
 mkdir -p %{buildroot}/etc/flip %{buildroot}/var/cache/flip
 cp -a "%{staged}" %{buildroot}/usr
+install -D -m 644 "%{staged}"/share/flip/needrestart.conf %{buildroot}/etc/needrestart/conf.d/flip.conf
 # An installation without documents keeps these.
 mkdir -p %{buildroot}/usr/share/licenses/flip
 cp -a "%{staged}"/share/doc/flip/LICENSE "%{staged}"/share/doc/flip/licenses/* %{buildroot}/usr/share/licenses/flip
@@ -55,6 +56,9 @@ set_up
 
 %files
 %dir /etc/flip
+%dir /etc/needrestart
+%dir /etc/needrestart/conf.d
+%config(noreplace) /etc/needrestart/conf.d/flip.conf
 %dir /var/cache/flip
 /usr/bin/flip
 /usr/lib/flip

@@ -111,6 +111,26 @@ class InstallTest {
         assertThat(pages).isNotEmpty().allMatch(Files::isRegularFile);
     }
 
+    /** needrestart evaluates the file as Perl, and looks each service up in this way. */
+    @Test
+    void needrestartIsToldToLeaveFlipAloneAndKeepsItsOtherOverrides() {
+        String file = "/etc/needrestart/conf.d/flip.conf";
+        String lookUp = """
+                %nrconf = (override_rc => {qr(^dbus) => 0});
+                do shift or $@ and die $@;
+                for $service (@ARGV) {
+                    print "$service " if grep { $service =~ /$_/ && !$nrconf{override_rc}{$_} } keys %{$nrconf{override_rc}};
+                }
+                """;
+
+        String skipped =
+                Command.run("perl", "-e", lookUp, root + file, "dbus.service", "flip.service", "flipper.service");
+
+        assertThat(skipped.strip()).isEqualTo("dbus.service flip.service");
+        assertThat(Command.run("dpkg-deb", "--info", Packages.deb().toString(), "conffiles"))
+                .contains(file);
+    }
+
     @Test
     void systemdFindsNothingWrongWithTheUnit() throws IOException {
         assumeTrue(Command.exists("systemd-analyze"), "systemd is not installed");
