@@ -68,8 +68,13 @@ final class Effects implements WitnessOutput {
     }
 
     @Override
-    public void noteHandoff(String text) {
+    public void noteRecordStored(String text) {
         note(new Notice.Generic(Notice.Code.WITNESS_DECIDED, text));
+    }
+
+    @Override
+    public void noteWaiting(String reason) {
+        note(new Notice.Generic(Notice.Code.JOIN_WAITING, "waiting: " + reason));
     }
 
     @Override

@@ -111,6 +111,11 @@ record LocalPairMember(LocalServer self, LocalIncarnation local, LocalFlags flag
     }
 
     @Override
+    public void suspendVote(boolean isSuspended) {
+        self.voteSuspension().set(isSuspended);
+    }
+
+    @Override
     public boolean hasFlag(ServerId voter, Header.Flag flag) {
         return self.hasFlag(knownView(), voter, flag);
     }

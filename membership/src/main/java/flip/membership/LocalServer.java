@@ -38,6 +38,7 @@ import java.util.random.RandomGenerator;
  * @param proposedDowns incarnations whose end this voter was asked to accept
  * @param exclusionRequests groups that servers ask not to be given
  * @param writeLatency time that the own disk needs
+ * @param voteSuspension whether the own casting vote counts
  */
 record LocalServer(
         ServerId id,
@@ -49,7 +50,8 @@ record LocalServer(
         SequenceNumbers sequenceNumbers,
         ProposedDowns proposedDowns,
         ExclusionRequests exclusionRequests,
-        WriteLatency writeLatency)
+        WriteLatency writeLatency,
+        VoteSuspension voteSuspension)
         implements LeaseContext {
 
     /** A round has three writes in a row, and each may wait for one that is under way. */
@@ -264,7 +266,9 @@ record LocalServer(
         if (!voter.equals(id)) {
             return hasFlag(view, voter, Header.Flag.CASTING_VOTE);
         }
-        return isWinner(stateTracker.durable(), view) && isWinner(stateTracker.current(), view);
+        return !voteSuspension.isSuspended()
+                && isWinner(stateTracker.durable(), view)
+                && isWinner(stateTracker.current(), view);
     }
 
     private static boolean isWinner(PersistentState state, View view) {

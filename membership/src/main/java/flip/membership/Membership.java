@@ -25,6 +25,7 @@ import flip.membership.protocol.View;
 import flip.membership.protocol.WitnessState;
 import flip.membership.witness.Carrier;
 import flip.membership.witness.CastingVote;
+import flip.membership.witness.RecoveryRecorder;
 import flip.membership.witness.WitnessAnswer;
 import flip.membership.witness.WitnessStatus;
 import java.time.Duration;
@@ -74,6 +75,7 @@ public final class Membership {
     private final ViewLag viewLag;
     private final PauseDetector pauseDetector;
     private final CastingVote castingVote;
+    private final RecoveryRecorder recoveryRecorder;
     private View installed = View.NONE;
     private final JoinStatus joinStatus;
     private Moment wakeAt;
@@ -108,14 +110,17 @@ public final class Membership {
                 new SequenceNumbers(stateTracker),
                 new ProposedDowns(),
                 new ExclusionRequests(),
-                new WriteLatency());
+                new WriteLatency(),
+                new VoteSuspension());
         joinStatus = new JoinStatus(self, now);
         wakeAt = now;
         lastEventAt = now;
         pauseDetector = new PauseDetector(self, now);
         local = new LocalIncarnation(self, now);
         LocalFlags flags = new LocalFlags(self, local);
-        castingVote = new CastingVote(new LocalPairMember(self, local, flags), now);
+        LocalPairMember pairMember = new LocalPairMember(self, local, flags);
+        castingVote = new CastingVote(pairMember, now);
+        recoveryRecorder = new RecoveryRecorder(pairMember);
         LeaseGrantor leaseGrantor = new LeaseGrantor(self);
         VotePolicy votePolicy = new VotePolicy(self, local, leaseGrantor, joinStatus, castingVote, now);
         DueChanges dueChanges = new DueChanges(self, local, castingVote);
@@ -420,10 +425,16 @@ public final class Membership {
     /** Takes the answer to an {@link Effect.AskWitness}. A late one is ignored. */
     public List<Effect> witnessAnswered(Moment now, WitnessAnswer answer) {
         return step(now, effects -> {
+            recoveryRecorder.answered(now, answer, effects);
+            boolean wasReplaced = castingVote.isClusterReplaced();
             castingVote.answered(now, answer, effects).ifPresent(record -> {
                 dispatcher.learned(now, record.view(), effects);
                 configExchange.handedOff(record.configuration());
             });
+            // If earlier requests have failed, this server is serving, and the freeze policy would outlast its lease.
+            if (!wasReplaced && castingVote.isClusterReplaced() && local.isActive()) {
+                local.end("`flip recover` has formed a new cluster without it", effects);
+            }
         });
     }
 
@@ -488,7 +499,8 @@ public final class Membership {
 
     /** Outcome of the last recovery order. */
     public RecoveryOutcome recoveryOutcome() {
-        return recoveryProtocol.outcome();
+        RecoveryOutcome ordered = recoveryProtocol.outcome();
+        return ordered.equals(RecoveryOutcome.NONE) ? RecoveryOutcome.of(recoveryRecorder.progress()) : ordered;
     }
 
     private void rememberExclusions(ImmutableList<Exclusion> groups, ServerConditions conditions) {
@@ -565,6 +577,7 @@ public final class Membership {
         clusterSwitch.update(now, effects);
         if (!clusterSwitch.isBegun()) {
             castingVote.update(now, effects);
+            recoveryRecorder.update(now, effects);
         }
         configExchange.update(now, effects);
         proposer.advance(now, effects);

@@ -50,7 +50,8 @@ final class LearnerTest {
                 new SequenceNumbers(stateTracker),
                 new ProposedDowns(),
                 new ExclusionRequests(),
-                new WriteLatency());
+                new WriteLatency(),
+                new VoteSuspension());
     }
 
     private static Learner register(LocalServer self) {

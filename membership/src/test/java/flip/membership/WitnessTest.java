@@ -155,6 +155,42 @@ final class WitnessTest {
     }
 
     @Test
+    void aWinnerThatRestartsAloneWaitsForAStoreThatHangsOnlyUntilTheTimeout() {
+        cluster.crash("b").runFor(CALM);
+        store.delay(Duration.ofHours(1));
+
+        cluster.crash("a").start("a").runFor(CALM);
+
+        assertThat(cluster.isLeased("a")).isFalse();
+        assertThat(witness("a").recovery()).isEqualTo(WitnessStatus.Recovery.CHECKING);
+        assertThat(cluster.runFor(CALM.plus(LEASE)).isLeased("a")).isTrue();
+    }
+
+    @Test
+    void aWinnerThatRestartsBesideItsPeerDoesNotWaitForTheStore() {
+        cluster.crash("b").runFor(CALM).crash("a");
+        store.delay(Duration.ofHours(1));
+
+        cluster.start("a", "b").runFor(Duration.ofSeconds(3));
+
+        assertThat(cluster.isLeased("a") && cluster.isLeased("b")).isTrue();
+    }
+
+    @Test
+    void aRecoveryThatIsCutShortByTheLostServerLeavesNoRecord() {
+        cluster.crash("b").runFor(CALM).crash("a").start("b").runFor(CALM);
+        long clusterId = cluster.get("b").view().clusterId();
+        cluster.recover("b", "a");
+        cluster.runFor(Duration.ofMillis(100)).start("a");
+        assertHeals();
+        assertThat(cluster.get("b").view().clusterId()).isEqualTo(clusterId);
+
+        cluster.crash("b").runFor(CALM).crash("a").start("a").runFor(CALM);
+
+        assertThat(cluster.isLeased("a")).isTrue();
+    }
+
+    @Test
     void afterAPowerCutOneServerIsEnough() {
         cluster.crash("a", "b").start("b");
 
@@ -514,7 +550,8 @@ final class WitnessTest {
         assertThat(cluster.isRunning("a")).isFalse();
         assertThat(cluster.noticesWith("without having given the casting vote back, so b cannot serve"))
                 .hasSize(1);
-        assertServesAlone("a");
+        cluster.start("a").runFor(WitnessRequest.Claim.TIMEOUT).runUntil(() -> cluster.isLeased("a"));
+        assertThat(cluster.violations()).isEmpty();
     }
 
     @Test

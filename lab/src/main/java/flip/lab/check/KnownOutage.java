@@ -37,6 +37,10 @@ public enum KnownOutage {
             Kind.PRICE,
             "A server shuts down with the casting vote, while it reaches neither its partner nor the storage witness",
             "It cannot leave a handoff record, so the partner cannot tell the shutdown from a network partition"),
+    RECOVERY_UNCHECKED(
+            Kind.PRICE,
+            "A server starts alone with the casting vote, and its request to the storage witness hangs",
+            "The partner may have formed a new cluster with `flip recover`, which only the witness can tell it"),
     YIELD_NOT_HEARD(
             Kind.PRICE,
             "A server that shuts down passes the casting vote to its partner, which stops before that message arrives",

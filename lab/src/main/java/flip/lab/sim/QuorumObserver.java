@@ -219,6 +219,9 @@ final class QuorumObserver {
             if (hasGateway()) {
                 continue;
             }
+            if (cluster.witness().delaysRecoveryCheck(present)) {
+                return Optional.of(KnownOutage.RECOVERY_UNCHECKED);
+            }
             boolean hasYielded =
                     present.shutDownAtNanos() >= renewedAtNanos && hasOutcome(present, WitnessState.Outcome.YIELDED);
             Optional<SimWitness.Win> win = cluster.witness()

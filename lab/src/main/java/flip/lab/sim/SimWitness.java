@@ -46,6 +46,9 @@ final class SimWitness {
     /** The first claim of a name, and whether its server was failing while a healthy one could have asked. */
     record Win(ServerId server, long askedAtNanos, boolean wasUnfair) {}
 
+    /** The first request of a process for the record of a recovery, and when it ends at the latest. */
+    private record RecoveryCheck(long askedAtNanos, long endNanos) {}
+
     private final Cluster cluster;
     private final Simulation simulation;
     private final RandomGenerator random;
@@ -57,6 +60,7 @@ final class SimWitness {
     private final Map<ServerId, Long> delayedUntil = new TreeMap<>();
     private final Map<ServerId, Long> failedUntil = new TreeMap<>();
     private final Map<String, Handoff> records = new TreeMap<>();
+    private final Map<ServerId, RecoveryCheck> recoveryChecks = new TreeMap<>();
     private double faultRate;
     private boolean overwrites;
     private boolean losesAnswers;
@@ -86,7 +90,7 @@ final class SimWitness {
         overwrites = it;
     }
 
-    /** Makes the store apply each claim, and answer none. */
+    /** Makes the store apply each claim that reaches it, and lets all requests hang. */
     void losesAnswers(boolean it) {
         losesAnswers = it;
     }
@@ -206,12 +210,43 @@ final class SimWitness {
         if (request instanceof WitnessRequest.Claim claim) {
             claim(server, claim, answers);
         } else if (request instanceof WitnessRequest.Get get) {
-            transmit(server, get, answers, () -> read(get));
+            transmit(server, get, watchRecoveryCheck(server, get, answers), () -> read(get));
         } else if (request instanceof WitnessRequest.Put put) {
             transmit(server, put, answers, () -> write(server, put));
         } else if (request instanceof WitnessRequest.Probe probe) {
             probe(server, probe, answers);
         }
+    }
+
+    /**
+     * W11: returns whether the first request of that process for the record of a recovery is spoilt, and still open.
+     */
+    boolean delaysRecoveryCheck(SimHost host) {
+        return recoveryCheckOf(host)
+                .filter(it -> simulation.nowNanos() < it.endNanos() && hasFailedSince(host.id(), it.askedAtNanos()))
+                .isPresent();
+    }
+
+    private Optional<RecoveryCheck> recoveryCheckOf(SimHost host) {
+        return Optional.ofNullable(recoveryChecks.get(host.id()))
+                .filter(it -> it.askedAtNanos() >= host.startedAtNanos());
+    }
+
+    private Consumer<WitnessAnswer> watchRecoveryCheck(
+            ServerId server, WitnessRequest.Get get, Consumer<WitnessAnswer> answers) {
+        if (!get.name().endsWith("-recovered")
+                || recoveryCheckOf(cluster.host(server)).isPresent()) {
+            return answers;
+        }
+        long now = simulation.nowNanos();
+        // A server gives up a second after the timeout.
+        RecoveryCheck open =
+                new RecoveryCheck(now, now + get.timeout().plusSeconds(1).toNanos());
+        recoveryChecks.put(server, open);
+        return answer -> {
+            recoveryChecks.replace(server, open, new RecoveryCheck(now, now));
+            answers.accept(answer);
+        };
     }
 
     private void claim(ServerId server, WitnessRequest.Claim claim, Consumer<WitnessAnswer> answers) {
@@ -252,7 +287,9 @@ final class SimWitness {
         }
         WitnessAnswer failure = new WitnessAnswer.Unknown(request.id(), "no route");
         if (!isReachedBy(server) || isFault(server, timeout)) {
-            simulation.after(random.nextBoolean() ? USUAL_NANOS : timeout.toNanos(), () -> answers.accept(failure));
+            simulation.after(
+                    random.nextBoolean() && !losesAnswers ? USUAL_NANOS : timeout.toNanos(),
+                    () -> answers.accept(failure));
             return;
         }
         long delay = delay(server, timeout);

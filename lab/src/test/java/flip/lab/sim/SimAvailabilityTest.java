@@ -694,6 +694,15 @@ public class SimAvailabilityTest {
                                 .then(0, it -> it.cluster.witness().cut(it.a.id(), true))
                                 .then(20, it -> it.stop(it.a))
                                 .then(20, it -> it.b.start())),
+                new StoredCase(
+                        KnownOutage.RECOVERY_UNCHECKED,
+                        12,
+                        () -> new Stage(WITH_STORE).then(10, it -> it.b.crash()).then(25, it -> {
+                            it.cluster.witness().cut(it.a.id(), true);
+                            it.cluster.witness().losesAnswers(true);
+                            it.a.crash();
+                            it.a.start();
+                        })),
                 new StoredCase(KnownOutage.YIELD_NOT_HEARD, 15, SimAvailabilityTest::yieldIsLost),
                 new StoredCase(
                         KnownOutage.RELEASE_BACKOFF,

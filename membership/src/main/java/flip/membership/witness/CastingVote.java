@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * <p>A witness answers one question in each generation: which voter has the casting vote? The code calls that voter the
  * winner. A quorum is then both voters, or the winner alone. The winner is therefore part of every quorum and of every
  * lease, and all other rules of the protocol hold unchanged. Compare Cheap Paxos (Lamport and Massa 2004). The rules W1
- * to W10 are in docs/internals/casting-vote.md.
+ * to W11 are in docs/internals/casting-vote.md.
  *
  * <p>How a server wins depends on the kind of witness, and is up to {@link StoreProtocol} or {@link GatewayProtocol}.
  * This class has the transitions of the {@link Outcome} that need no witness:
@@ -32,6 +32,7 @@ import java.util.stream.Stream;
  * OPEN --this server shuts down, and its peer goes on (W4)-------------&gt; YIELDED
  * OPEN --the peer has yielded (W4)-------------------------------------&gt; WON
  * WON  --a second winner is heard (W8), or the peer refuses us (W10)---&gt; UNCONFIRMED
+ * WON  --the store says that the cluster was recovered (W11)-----------&gt; UNCONFIRMED
  * any  --the two meet again (W5), or a winner hands off (W9)-----------&gt; OPEN, in the next generation
  * </pre>
  *
@@ -51,6 +52,7 @@ public final class CastingVote {
     private final Pair pair;
     private final WitnessTester tester;
     private final HandoffProtocol handoff;
+    private final RecoveryCheck recoveryCheck;
     private final StoreProtocol store;
     private final GatewayProtocol gateway;
     private Optional<Stop> stop = Optional.empty();
@@ -68,6 +70,7 @@ public final class CastingVote {
         StoreBackoff backoff = new StoreBackoff(self);
         tester = new WitnessTester(self, backoff);
         handoff = new HandoffProtocol(self, tester, backoff);
+        recoveryCheck = new RecoveryCheck(self, pair, tester, backoff);
         store = new StoreProtocol(self, pair, tester, backoff, handoff);
         gateway = new GatewayProtocol(self, pair, tester);
         if (self.witness() instanceof Witness.Gateway) {
@@ -136,6 +139,16 @@ public final class CastingVote {
         return true;
     }
 
+    /** W11: returns whether the store says that {@code flip recover} has replaced this server's cluster. */
+    public boolean isClusterReplaced() {
+        return recoveryCheck.isFound();
+    }
+
+    /** Returns whether this server must neither claim nor store anything until it reaches its peer (W10, W11). */
+    private boolean isStateOutdated() {
+        return pair.isRefused() || isClusterReplaced();
+    }
+
     private boolean isPeerReached(Moment now) {
         return !pair.peer().reachedAt().plus(self.pingTimeout()).isBefore(now);
     }
@@ -151,7 +164,8 @@ public final class CastingVote {
     /** Tests the witness if that is due. It is called once in a probe period. */
     public void tick(Moment now, WitnessOutput output) {
         if (self.peer().isPresent()) {
-            boolean isBusy = protocol().filter(it -> it.isBusy(now)).isPresent();
+            boolean isBusy = recoveryCheck.isAsking()
+                    || protocol().filter(it -> it.isBusy(now)).isPresent();
             tester.tick(now, !isBusy, output);
         }
     }
@@ -166,13 +180,17 @@ public final class CastingVote {
      * witness. It is called after every event.
      */
     public void update(Moment now, WitnessOutput output) {
-        if (self.peer().isEmpty()) {
-            return;
+        if (self.peer().isPresent()) {
+            updateVote(now, output);
         }
+        recoveryCheck.update(now, output);
+    }
+
+    private void updateVote(Moment now, WitnessOutput output) {
         pair.client().expired(now).ifPresent(answer -> claimAnswered(now, answer, output));
         handoff.expire(now, output);
         pair.setRefused(pair.isRefused() && !isPeerReached(now));
-        if (pair.isRefused()) {
+        if (isStateOutdated()) {
             return;
         }
         if (pair.outcome() == Outcome.OPEN && pair.peer().hasFlag(Header.Flag.YIELDED)) {
@@ -193,7 +211,7 @@ public final class CastingVote {
     /** Moment at which {@link #update} has something to do, if nothing happens until then. */
     public Moment wakeAt() {
         return protocol()
-                .filter(it -> !pair.isRefused())
+                .filter(it -> !isStateOutdated())
                 .map(WitnessProtocol::wakeAt)
                 .orElse(Moment.FOREVER);
     }
@@ -202,6 +220,7 @@ public final class CastingVote {
     public Optional<HandoffRecord> answered(Moment now, WitnessAnswer answer, WitnessOutput output) {
         tester.answered(now, answer, output);
         claimAnswered(now, answer, output);
+        recoveryCheck.answered(now, answer, output);
         return handoff.answered(now, answer, output);
     }
 
@@ -245,7 +264,7 @@ public final class CastingVote {
 
     /** Returns whether a server that has released everything must wait for its peer or the store before it exits. */
     public boolean delaysStop(Moment now) {
-        if (self.peer().isEmpty() || pair.isRefused()) {
+        if (self.peer().isEmpty() || isStateOutdated()) {
             return false;
         }
         return now.isBefore(protocol().flatMap(it -> it.stopDeadline(now)).orElseGet(() -> yieldDeadline(now)));
@@ -253,7 +272,7 @@ public final class CastingVote {
 
     /** Notes that this server exits now. */
     public void stopEnded(WitnessOutput output) {
-        if (stop.isPresent()) { // This may be called again for events that were already queued.
+        if (stop.isPresent() && !isClusterReplaced()) { // This may be called again for events that were already queued.
             protocol().ifPresent(it -> it.stopEnded(output));
         }
         stop = Optional.empty();
@@ -330,11 +349,15 @@ public final class CastingVote {
     public Stream<Header.Flag> flags() {
         Outcome durable = self.durableState().witness().outcome();
         Stream.Builder<Header.Flag> flags = Stream.builder();
-        if (durable != Outcome.OPEN) {
-            flags.add(durable.hasWon() ? Header.Flag.CASTING_VOTE : Header.Flag.YIELDED);
+        if (durable == Outcome.YIELDED) {
+            flags.add(Header.Flag.YIELDED);
         }
-        if (durable == Outcome.UNCONFIRMED) {
-            flags.add(Header.Flag.VOTE_UNCONFIRMED);
+        // W11: others would count a suspended vote, take their leases from it, and join its cluster.
+        if (durable.hasWon() && !recoveryCheck.suspendsVote()) {
+            flags.add(Header.Flag.CASTING_VOTE);
+            if (durable == Outcome.UNCONFIRMED) {
+                flags.add(Header.Flag.VOTE_UNCONFIRMED);
+            }
         }
         if (self.isStopping()) {
             flags.add(Header.Flag.STOPPING);
@@ -376,6 +399,7 @@ public final class CastingVote {
                 yielded.build(),
                 gateway.isAddressInUse(),
                 tester.slowAnswer(),
-                handoff.rejection()));
+                handoff.rejection(),
+                recoveryCheck.status()));
     }
 }

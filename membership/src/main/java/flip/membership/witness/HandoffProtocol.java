@@ -140,8 +140,9 @@ final class HandoffProtocol {
         } else if (state().unstoredFrom() == storing) {
             boolean isLast = storing + 1 >= self.knownView().generation();
             self.remember(state().withUnstoredFrom(isLast ? 0 : storing + 1));
-            output.noteHandoff("the handoff record was written to the witness, so %s can continue without this server"
-                    .formatted(self.peer().orElseThrow().id()));
+            output.noteRecordStored(
+                    "the handoff record was written to the witness, so %s can continue without this server"
+                            .formatted(self.peer().orElseThrow().id()));
         }
         return Optional.empty();
     }

@@ -69,6 +69,9 @@ public interface PairMember {
     /** Returns whether a voter is known to have the casting vote in the present generation, and on its disk. */
     boolean hasCastingVote(ServerId voter);
 
+    /** Sets whether this server's own casting vote is left out of quorums and leases (W11). */
+    void suspendVote(boolean isSuspended);
+
     /** Returns whether another voter has set that flag in the present generation. */
     boolean hasFlag(ServerId voter, Header.Flag flag);
 

@@ -11,16 +11,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Asks the witness one question at a time. Claims, tests and handoffs each have their own client, so that none has to
- * wait for another.
- */
+/** Asks the witness one question at a time. Each purpose has its own client, so that none has to wait for another. */
 final class WitnessClient {
     /** Purpose of a client. The request ids of two purposes never collide. */
     enum Purpose {
         CLAIM,
         TEST,
-        HANDOFF
+        HANDOFF,
+        RECOVERY_CHECK,
+        RECOVERY_RECORD
     }
 
     /** Time beyond its timeout after which a request counts as lost. */
@@ -91,6 +90,42 @@ final class WitnessClient {
     void put(Moment now, long generation, String suffix, Handoff handoff, WitnessOutput output) {
         String name = name(generation, suffix);
         send(now, new WitnessRequest.Put(nextId(), WitnessRequest.Claim.TIMEOUT, program(), name, handoff), output);
+    }
+
+    /** Reads the recovery record of the present cluster. The witness must be a store. */
+    void getRecoveryRecord(Moment now, WitnessOutput output) {
+        String name = recoveryName(self.knownView().clusterId());
+        send(now, new WitnessRequest.Get(nextId(), WitnessRequest.Claim.TIMEOUT, program(), name), output);
+    }
+
+    /**
+     * Records that a recovery has replaced that cluster. The record is a plain claim, which every witness program can
+     * store, and which a server can read even if it has missed a change of the cluster key.
+     */
+    void storeRecoveryRecord(Moment now, Witness.Store store, long clusterId, WitnessOutput output) {
+        send(
+                now,
+                new WitnessRequest.Claim(
+                        nextId(),
+                        WitnessRequest.Claim.TIMEOUT,
+                        store.program(),
+                        recoveryName(clusterId),
+                        recoveryValue(clusterId)),
+                output);
+    }
+
+    /** Returns whether the answer is the recovery record of that cluster, as opposed to, say, an error message. */
+    static boolean isRecoveryRecord(WitnessAnswer answer, long clusterId) {
+        return answer instanceof WitnessAnswer.Stored stored && stored.value().equals(recoveryValue(clusterId));
+    }
+
+    /** The name has no generation, because the lost server may have begun some that the survivor never heard of. */
+    private static String recoveryName(long clusterId) {
+        return "flip-%016x-recovered".formatted(clusterId);
+    }
+
+    private static String recoveryValue(long clusterId) {
+        return "recovered.%016x".formatted(clusterId);
     }
 
     private ImmutableList<String> program() {

@@ -14,8 +14,11 @@ public interface WitnessOutput {
     /** Tells the operator that the witness has decided in favour of that server. */
     void noteDecision(ServerId server, String text);
 
-    /** Tells the operator that the casting vote is open to both servers again. */
-    void noteHandoff(String text);
+    /** Tells the operator that a record for the other server is in the store. */
+    void noteRecordStored(String text);
+
+    /** Tells the operator why this server does not use its casting vote. */
+    void noteWaiting(String reason);
 
     /** Warns the operator that the witness cannot do its work. */
     void noteFailure(String text);

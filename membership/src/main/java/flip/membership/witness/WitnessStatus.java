@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param slowAnswer time that the store needs to answer, if that is so long that the owner would lose its lease;
  *     otherwise zero
  * @param rejectedRecord why the winner's handoff record is ignored; empty if none was found
+ * @param recovery whether a possible recovery keeps this server from using the casting vote
  */
 public record WitnessStatus(
         Witness witness,
@@ -27,7 +28,18 @@ public record WitnessStatus(
         ImmutableSortedSet<ServerId> yielded,
         boolean isAddressInUse,
         Duration slowAnswer,
-        String rejectedRecord) {
+        String rejectedRecord,
+        Recovery recovery) {
+
+    /** What a server that has started without its peer knows about a recovery in its absence (W11). */
+    public enum Recovery {
+        /** Nothing of that kind holds this server back. */
+        NONE,
+        /** This server has the casting vote, and waits for the store's answer before it uses it. */
+        CHECKING,
+        /** The store says that a new cluster has replaced this server's. */
+        FOUND
+    }
 
     /** Result of this server's test (W7). A server without a vote does not test, and is always ready. */
     public enum State {

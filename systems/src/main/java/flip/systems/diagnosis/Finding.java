@@ -36,6 +36,10 @@ public record Finding(
         /** This server has yielded the casting vote to the other one. */
         YIELDED,
         BOTH_YIELDED,
+        /** This server has the casting vote, but first asks the store whether its cluster was recovered. */
+        RECOVERY_UNCHECKED,
+        /** The store says that a recovery has replaced this server's cluster. */
+        RECOVERED,
         /** Another host answers for a floating IP, so this server does not ask the gateway. */
         ADDRESS_IN_USE,
 

@@ -86,6 +86,10 @@ public final class WitnessHealth {
         List<ServerId> others = status.view().voters().stream()
                 .filter(it -> !it.equals(status.self()))
                 .toList();
+        if (witness.recovery() != WitnessStatus.Recovery.NONE) {
+            boolean isFound = witness.recovery() == WitnessStatus.Recovery.FOUND;
+            return Optional.of(noQuorum(others.getFirst(), isFound ? Cause.RECOVERED : Cause.RECOVERY_UNCHECKED));
+        }
         boolean hasYielded = witness.yielded().contains(status.self());
         boolean cannotGetVote =
                 hasYielded || witness.winner().filter(others::contains).isPresent();

@@ -37,6 +37,9 @@ public record Votes(int have, int need, int forLease, boolean lacksWitness) {
         if (witness.winner().filter(voter::equals).isPresent()) {
             return true;
         }
+        if (witness.recovery() == WitnessStatus.Recovery.FOUND) {
+            return false;
+        }
         // A gateway remembers nothing, so it also lets a voter win after the other one has won and failed.
         boolean isOpen = witness.witness() instanceof Witness.Gateway
                 || (witness.winner().isEmpty() && !witness.yielded().contains(voter));

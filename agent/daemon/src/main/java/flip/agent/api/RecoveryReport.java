@@ -12,13 +12,19 @@ import java.util.Optional;
  * @param detail a sentence for people
  * @param clusterId id of the cluster; zeros before the cluster is formed
  * @param usesTokens whether this server knows of jobs, scripts or elections, which may use fencing tokens
+ * @param recording whether the cluster is formed, and its first attempt to record that at the witness has not ended
  */
-public record RecoveryReport(String state, String detail, String clusterId, boolean usesTokens) {
+public record RecoveryReport(String state, String detail, String clusterId, boolean usesTokens, boolean recording) {
     public static final String NONE = "none";
     public static final String ASKING = "asking";
     public static final String REFUSED = "refused";
     public static final String FORMING = "forming";
     public static final String FORMED = "formed";
+
+    /** Makes a report that announces no record at the witness. */
+    public RecoveryReport(String state, String detail, String clusterId, boolean usesTokens) {
+        this(state, detail, clusterId, usesTokens, false);
+    }
 
     /** Reports an order that this server refused before it asked the others. */
     public static RecoveryReport refused(String reason) {
@@ -44,7 +50,8 @@ public record RecoveryReport(String state, String detail, String clusterId, bool
                     usesTokens);
         }
         String state = outcome.state() == RecoveryOutcome.State.ASKING ? ASKING : view.isRecovered() ? FORMED : NONE;
-        return new RecoveryReport(state, outcome.detail(), clusterId, usesTokens);
+        return new RecoveryReport(
+                state, outcome.detail(), clusterId, usesTokens, outcome.state() == RecoveryOutcome.State.RECORDING);
     }
 
     public String toJson() {

@@ -74,6 +74,12 @@ public final class WitnessTexts {
             case ADDRESS_IN_USE -> missing + " is unreachable, but another host answers for one of the floating IPs";
             case BOTH_YIELDED -> "both servers have given up the casting vote, and " + missing + " is unreachable";
             case YIELDED -> self + " has given the casting vote to " + missing + ", which is unreachable";
+            case RECOVERY_UNCHECKED ->
+                self + " has the casting vote, but first asks the witness whether `flip recover` was run while it was"
+                        + " away";
+            case RECOVERED ->
+                "the witness says that `flip recover` has formed a new cluster without " + self + ", and " + missing
+                        + " is unreachable";
             default -> missing + " has the casting vote, but is unreachable";
         };
         String remedy = switch (cause) {
@@ -84,6 +90,14 @@ public final class WitnessTexts {
             case ADDRESS_IN_USE ->
                 "Check the firewalls of both servers, and the network between them. Do not run `flip recover`, because "
                         + missing + " probably still has the address.";
+            case RECOVERY_UNCHECKED ->
+                "Wait. If the witness does not answer within %d s, this server uses its casting vote anyway."
+                        .formatted(WitnessRequest.Claim.TIMEOUT.toSeconds());
+            case RECOVERED ->
+                ("Start %s, or repair the network, and this server joins the new cluster by itself. It must not use its"
+                                + " old casting vote (the right to act alone), because %1$s is probably serving. If"
+                                + " %1$s is lost for good, see `flip recover --help`.")
+                        .formatted(missing);
             default ->
                 ("Start %s, or repair the network. This server must not take over without the casting vote (the right"
                                 + " to act alone), because that would risk a split brain. If %1$s is lost for good, see"

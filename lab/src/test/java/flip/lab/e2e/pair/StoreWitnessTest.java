@@ -100,6 +100,34 @@ class StoreWitnessTest {
     }
 
     @Test
+    void aServerThatReturnsAfterARecoveryDoesNotUseItsOldVote() throws IOException {
+        fixture.cluster(PAIR, List.of(FIRST), hosts -> withWitness(pair(hosts)));
+        share();
+        PAIR.forEach(this::start);
+        awaitReady();
+        fixture.crash("b");
+        fixture.awaitStatus("a", status -> status.stateOf("b").equals("down"));
+        fixture.crash("a");
+        fixture.host("b").boot();
+        start("b");
+        fixture.awaitProblem("b", "a has the casting vote, but is unreachable");
+        assertThat(fixture.ask("b", "recover", "--lost", "a", "--yes")).contains("recorded at the witness");
+        awaitOwner("b");
+
+        fixture.host("a").boot();
+        fixture.segment().partition(List.of(fixture.host("a"), fixture.host("b")));
+        start("a");
+
+        fixture.awaitProblem("a", "`flip recover` has formed a new cluster without a");
+        fixture.awaitLogLine(Pattern.compile(".*waiting: the witness has a record.*"), "a");
+        fixture.awaitTable(Map.of(FIRST, "b"));
+        fixture.segment().healCuts();
+        awaitReady();
+        awaitOwner("a");
+        fixture.assertNeverOnTwoSince(begin);
+    }
+
+    @Test
     @Tag("extras")
     void previewsKnowOfHealthThePauseAndTheWitness() throws IOException {
         ClusterFile file = fixture.cluster(PAIR, List.of(FIRST), hosts -> withWitness(pair(hosts)));

@@ -162,8 +162,13 @@ public final class RecoverCommand implements Callable<Integer> {
         while (true) {
             RecoveryReport now = client.get(PATH).as(RecoveryReport::fromJson);
             boolean isNewCluster = !now.clusterId().equals(before.clusterId());
-            if (now.state().equals(RecoveryReport.FORMED) && isNewCluster) {
+            boolean isOverdue = System.nanoTime() > until;
+            // The operator may start the lost server next, so the record should be at the witness by then.
+            if (now.state().equals(RecoveryReport.FORMED) && isNewCluster && (!now.recording() || isOverdue)) {
                 out.println("a new cluster was formed without " + String.join(", ", lost));
+                if (!now.detail().isEmpty()) {
+                    out.println(now.detail());
+                }
                 out.println("Before you start the agent of a lost server again, empty its data_dir.");
                 if (json) {
                     spec.commandLine().getOut().println(now.toJson());
@@ -174,12 +179,12 @@ public final class RecoverCommand implements Callable<Integer> {
                 throw new CliException(ExitCode.FAILED, "refused: " + now.detail());
             }
             String detail = now.detail();
-            if (!detail.equals(lastDetail)) {
+            if (!detail.equals(lastDetail) && !now.recording()) {
                 out.println(detail);
                 out.flush();
                 lastDetail = detail;
             }
-            if (System.nanoTime() > until) {
+            if (isOverdue) {
                 throw new CliException(
                         ExitCode.FAILED,
                         "the cluster has not formed after "

@@ -95,6 +95,19 @@ class RecoverCommandTest {
     }
 
     @Test
+    void theRecordAtTheWitnessIsAwaitedButDoesNotDecideTheExitCode() throws Exception {
+        RecoveryReport recording = new RecoveryReport(RecoveryReport.FORMED, "not yet", AFTER.clusterId(), false, true);
+        RecoveryReport recorded = new RecoveryReport(RecoveryReport.FORMED, "recorded", AFTER.clusterId(), false);
+
+        Ended patient = flip(agent(BEFORE, recording, recorded), "--lost", "b", "--yes");
+        Ended hurried = flip(agent(BEFORE, recording), "--lost", "b", "--yes", "--timeout", "0");
+
+        assertThat(patient.out().lines()).containsSequence("a new cluster was formed without b", "recorded");
+        assertThat(hurried.out().lines()).containsSequence("a new cluster was formed without b", "not yet");
+        assertThat(List.of(patient.code(), hurried.code())).containsOnly(0);
+    }
+
+    @Test
     void aRefusalIsOneLine() throws Exception {
         Ended ended = flip(agent(BEFORE), "--lost", "here", "--yes");
 

@@ -117,7 +117,13 @@ final class ProblemTexts {
     private static String label(Cause cause) {
         return switch (cause) {
             case OTHER_KEY -> "key";
-            case WINNER_UNREACHABLE, WINNER_LOST_DISK, YIELDED, BOTH_YIELDED, ADDRESS_IN_USE -> "witness";
+            case WINNER_UNREACHABLE,
+                    WINNER_LOST_DISK,
+                    YIELDED,
+                    BOTH_YIELDED,
+                    RECOVERY_UNCHECKED,
+                    RECOVERED,
+                    ADDRESS_IN_USE -> "witness";
             case PARTIAL_RELEASE -> "release";
             case PARTIAL_ACQUIRE -> "acquire";
             case UNREACHABLE,

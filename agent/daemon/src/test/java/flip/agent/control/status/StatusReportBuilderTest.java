@@ -83,6 +83,7 @@ class StatusReportBuilderTest {
     private List<StaleState> staleStates = List.of();
     private Duration slowAnswer = Duration.ZERO;
     private String rejectedRecord = "";
+    private WitnessStatus.Recovery recovery = WitnessStatus.Recovery.NONE;
     private List<AddressPings.Silence> silences = List.of();
     private ImmutableSetMultimap<ServerId, ServerId> brokenPaths = ImmutableSetMultimap.of();
     private Map<ServerId, String> versions = Map.of();
@@ -988,7 +989,8 @@ class StatusReportBuilderTest {
                 ImmutableSortedSet.copyOf(yielded),
                 isAddressInUse,
                 slowAnswer,
-                rejectedRecord));
+                rejectedRecord,
+                recovery));
     }
 
     @Test
@@ -1063,6 +1065,20 @@ class StatusReportBuilderTest {
 
         witnessIs(WitnessStatus.State.READY, List.of(), List.of(), SELF, OTHER);
         assertThat(report().problems().get(0).line()).contains("both servers have given up", "flip recover");
+    }
+
+    @Test
+    void aServerThatMayHaveBeenDeclaredLostSaysWhyItWaits() {
+        reached = 1;
+        suspected = true;
+
+        recovery = WitnessStatus.Recovery.CHECKING;
+        witnessIs(WitnessStatus.State.UNTESTED, List.of(), List.of());
+        assertThat(report().problems().get(0).line()).contains("first asks the witness", "within 15 s");
+
+        recovery = WitnessStatus.Recovery.FOUND;
+        witnessIs(WitnessStatus.State.UNTESTED, List.of(), List.of());
+        assertThat(report().problems().get(0).line()).contains("a new cluster without flip,", "Start flip1");
     }
 
     @Test
