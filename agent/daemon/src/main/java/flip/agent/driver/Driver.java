@@ -57,6 +57,9 @@ final class Driver implements ResidentProgram {
     /** A request, and the word in {@code hello} by which a driver offers it. */
     private static final String SUSPEND = "suspend";
 
+    /** The word by which a driver says that its host has kernel leases. */
+    private static final String KERNEL_LEASE = "kernel_lease=nftables";
+
     private static final Logger log = LoggerFactory.getLogger("flip.drivers");
 
     private final String name;
@@ -331,7 +334,7 @@ final class Driver implements ResidentProgram {
         trackingFailure = "";
         awaitsTracking = false;
         refusedLeaseEndNanos = OptionalLong.empty();
-        offersKernelLease = offers.contains("kernel_lease=nftables");
+        offersKernelLease = offers.contains(KERNEL_LEASE);
         askForClock(ReplyDeadline.prompt(replyTimeout, false, nowNanos), nowNanos);
     }
 
@@ -409,6 +412,12 @@ final class Driver implements ResidentProgram {
         if (message instanceof DriverMessage.KernelLeaseFailed) {
             refusedLeaseEndNanos = OptionalLong.of(leaseEndNanos);
             return false; // The supervisor logs it, like any refusal.
+        }
+        if (message instanceof DriverMessage.KernelLeaseChanged changed) {
+            offersKernelLease = changed.word().equals(KERNEL_LEASE);
+            log.info("driver {} now has {}", name, changed.word());
+            reportStarted(); // As after a start, the host is scanned, which tells the other servers.
+            return true;
         }
         if (message instanceof DriverMessage.Lost lost) {
             node.accept(new Event.Removed(lost.system(), lost.datum()));

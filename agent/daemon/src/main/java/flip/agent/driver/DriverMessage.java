@@ -63,6 +63,14 @@ public sealed interface DriverMessage {
     /** A renewal has not reached the kernel, which may have no rules that would silence the addresses. */
     record KernelLeaseFailed() implements DriverMessage {}
 
+    /** The host has lost its kernel leases, or has them again. The word replaces that of the hello. */
+    record KernelLeaseChanged(String word) implements DriverMessage {
+        /** Returns the words of a hello with this change. */
+        String applyTo(String words) {
+            return (words.replaceAll("(^| )kernel_lease=\\S*", "") + " " + word).strip();
+        }
+    }
+
     /** Somebody else removed a datum from a driver. */
     record Lost(String system, String datum) implements DriverMessage {}
 
@@ -167,6 +175,7 @@ public sealed interface DriverMessage {
                     "yielded (\\S+) (\\S+) ([0-9a-f:]{17})",
                     line -> new Yielded(name(line, 1), name(line, 2), line.group(3))),
             Syntax.of("refused renew \\S+ no kernel lease.*", line -> new KernelLeaseFailed()),
+            Syntax.of("kernel_lease=(?:nftables|none)", line -> new KernelLeaseChanged(line.group())),
             Syntax.of("ping", line -> new Ping()),
             Syntax.of("deaf (\\S+)(?: (.*))?", line -> new Deaf(line.group(1), rest(line, 2))),
             Syntax.of("hears (\\S+)", line -> new Hears(line.group(1))));

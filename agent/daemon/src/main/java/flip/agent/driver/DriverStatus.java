@@ -9,7 +9,7 @@ import java.time.Duration;
  * @param phase stage in the life of its process
  * @param age time since its process said hello, or since the last process ended; zero before that
  * @param pid id of its process; 0 without one
- * @param capabilities the words of its hello
+ * @param capabilities the words of its hello, with its latest word on kernel leases
  * @param hasLastWill whether the driver has confirmed a last will
  * @param problem why it is not ready; empty when it is
  * @param startingNormally whether a process is starting, and nothing has gone wrong with that

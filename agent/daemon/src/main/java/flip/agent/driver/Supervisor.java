@@ -118,7 +118,7 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
     /** Standard error of the process. */
     private FirstError firstError = new FirstError();
 
-    /** Abilities of the process, as in its hello. */
+    /** Abilities of the process, as in its hello, or as it has changed them since. */
     private String capabilities = "";
 
     /** Time of the last hello or end of a process. */
@@ -408,6 +408,9 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
         boolean understood = true;
         if (phase != Phase.STARTING) {
             understood = program.onMessage(message, now);
+            if (understood && message instanceof DriverMessage.KernelLeaseChanged changed) {
+                capabilities = changed.applyTo(capabilities);
+            }
         } else if (message instanceof DriverMessage.Hello said) {
             onHello(from, said, now);
         } else if (message instanceof DriverMessage.Waiting former) {

@@ -415,12 +415,10 @@ public final class HostMonitor implements AutoCloseable {
                     && spec.servers().contains(self)
                     && (!state.isReady() || state.lacksKernelLeases())
                     && spec.hasKernelLease()) {
-                defects.add(
-                        new Defect(
-                                spec.name(),
-                                state.isReady() ? Kind.NO_KERNEL_LEASE : Kind.KERNEL_LEASE_UNKNOWN,
-                                self
-                                        + " has no kernel lease; its log says why, and its agent needs a restart after the repair"));
+                defects.add(new Defect(
+                        spec.name(),
+                        state.isReady() ? Kind.NO_KERNEL_LEASE : Kind.KERNEL_LEASE_UNKNOWN,
+                        self + " has no kernel lease; its log says why"));
             }
         }
         return defects;

@@ -57,6 +57,23 @@ class LateDriverTest {
         assertThat(releasesLate()).isEmpty();
     }
 
+    /** Such a driver takes renewals again, although nothing silences its addresses. */
+    @Test
+    void itIsKilledWhileItsHostHasNoKernelLeases() {
+        renew(NO_KERNEL_LEASE, "kernel_lease=none");
+        renew();
+
+        assertThat(releasesLate()).containsExactly(new Directive.Replace("does not answer within 100 ms", true));
+    }
+
+    @Test
+    void itIsSparedOnceItsHostHasKernelLeasesAgain() {
+        renew(NO_KERNEL_LEASE, "kernel_lease=none");
+        renew("kernel_lease=nftables");
+
+        assertThat(releasesLate()).isEmpty();
+    }
+
     private void renew(String... refusals) {
         now += Duration.ofSeconds(1).toNanos();
         driver.renew("ip", now + LEASE.toNanos(), now);

@@ -23,9 +23,6 @@ class RenewalPacketsTest {
     private static final Duration LONG = Duration.ofMinutes(1);
     private static final String ALIVE = "alive ip %s %s".formatted(ADDRESS, GUARDED);
 
-    private static final String FILTER_ON_LOOPBACK =
-            "table netdev t { chain c { type filter hook ingress device lo priority 0; meta protocol arp drop; }; }";
-
     /** Sends an order to delete the first timer. Arguments: destination and token. */
     private static final String FORGER = """
             use Socket;
@@ -69,7 +66,7 @@ class RenewalPacketsTest {
 
     @Test
     void aHostOnWhichTheyNeverArriveServesWithoutAKernelLease() {
-        host.run("nft", FILTER_ON_LOOPBACK);
+        host.run("nft", LateFilterTest.FILTER);
 
         DriverSession driver = fixture.start(Map.of());
 
@@ -79,7 +76,7 @@ class RenewalPacketsTest {
 
     @Test
     void restoredRulesDoNotSilenceTheAddressOnSuchAHost() {
-        host.run("nft", FILTER_ON_LOOPBACK);
+        host.run("nft", LateFilterTest.FILTER);
         DriverSession driver = fixture.start(Map.of());
         assertThat(driver.next()).endsWith("kernel_lease=none");
         acquire(driver);
@@ -103,17 +100,19 @@ class RenewalPacketsTest {
     }
 
     @Test
-    void anAddressIsReleasedIfTheyStopArriving() {
+    void anAddressIsReleasedIfTheyStopArrivingAndCanBeAcquiredWithoutAKernelLease() {
         DriverSession driver = fixture.driver();
         acquire(driver);
         long unused = driver.renew("ip", Duration.ofSeconds(3));
         assertThat(driver.ask("clock")).startsWith("ok ");
-        host.run("nft", FILTER_ON_LOOPBACK);
+        host.run("nft", LateFilterTest.FILTER);
 
         unused = driver.renew("ip", LONG);
 
         assertThat(driver.next()).startsWith("refused renew ip no kernel lease: ");
         assertThat(driver.nextWithin(Duration.ofSeconds(20))).contains("released ip");
+        assertThat(driver.next()).isEqualTo("kernel_lease=none");
+        acquire(driver);
     }
 
     private void acquire(DriverSession driver) {

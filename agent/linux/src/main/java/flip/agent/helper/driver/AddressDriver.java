@@ -65,6 +65,9 @@ public final class AddressDriver {
     /** From a notification to the audit. More notifications may follow. */
     private static final Duration AUDIT_DELAY = Duration.ofMillis(50);
 
+    /** How long a check of the kernel leases may wait for {@code nft} and for a frame. */
+    private static final Duration MAX_CHECK_TIME = Duration.ofMillis(200);
+
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
     private static final int MAX_FINAL_ATTEMPTS = 3;
     private static final Duration FINAL_RETRY_DELAY = Duration.ofMillis(100);
@@ -82,6 +85,9 @@ public final class AddressDriver {
 
     /** Whether this host can linger, as the agent was told last; empty if it has not been told since it asked. */
     private Optional<Reply> reportedTracking = Optional.empty();
+
+    /** Whether this host has kernel leases, as the agent was told last. */
+    private boolean hasKernelLeases;
 
     private Moment willDue = Moment.FOREVER;
     private Moment busyUntil = Moment.NEVER;
@@ -111,11 +117,9 @@ public final class AddressDriver {
     public int run() throws IOException {
         try (holdings;
                 NetlinkSocket changes = Rtnetlink.subscribe(kernel)) {
-            Optional<String> noLeases = holdings.prepare();
-            noLeases.ifPresent(why -> log.warn("no kernel leases on this host: " + why));
+            String kernelLease = noteKernelLeases(holdings.prepare());
             warmUp();
-            agent.send(
-                    "hello 1 will suspend linger", noLeases.isEmpty() ? "kernel_lease=nftables" : "kernel_lease=none");
+            agent.send("hello 1 will suspend linger", kernelLease);
             try {
                 serve(changes);
             } catch (IOException | RuntimeException | Error e) {
@@ -127,6 +131,13 @@ public final class AddressDriver {
             will.send();
             return 0;
         }
+    }
+
+    /** Logs why this host has no kernel leases, if so, and returns the word that tells the agent. */
+    private String noteKernelLeases(Optional<String> whyNone) {
+        whyNone.ifPresent(why -> log.warn("no kernel leases on this host: " + why));
+        hasKernelLeases = whyNone.isEmpty();
+        return hasKernelLeases ? "kernel_lease=nftables" : "kernel_lease=none";
     }
 
     /** Loads the code that reads a takeover. */
@@ -168,6 +179,33 @@ public final class AddressDriver {
                 updateLingering();
             }
             holdings.announcements().runDue(kernel.now());
+            if (!leaseCheckDue().isAfter(kernel.now())) {
+                checkKernelLeases();
+            }
+        }
+    }
+
+    /** A check may wait for a frame, so it gives way to a last will, and to a lease that is about to end. */
+    private Moment leaseCheckDue() {
+        if (willDue.isBefore(Moment.FOREVER)) {
+            return Moment.FOREVER;
+        }
+        Moment due = holdings.leaseCheckDue();
+        Moment now = kernel.now();
+        if (!due.isAfter(now)) {
+            for (String system : holdings.held().systems()) {
+                if (holdings.leaseEnd(system).isBefore(now.plus(MAX_CHECK_TIME))) {
+                    due = Moment.later(due, holdings.leaseEnd(system));
+                }
+            }
+        }
+        return due;
+    }
+
+    private void checkKernelLeases() {
+        Optional<String> whyNone = holdings.checkKernelLeases();
+        if (whyNone.isEmpty() != hasKernelLeases) {
+            agent.send(noteKernelLeases(whyNone));
         }
     }
 
@@ -190,6 +228,7 @@ public final class AddressDriver {
         }
         due = Moment.earlier(due, holdings.suspensionDue());
         due = Moment.earlier(due, holdings.regroupDue());
+        due = Moment.earlier(due, leaseCheckDue());
         due = Moment.earlier(due, holdings.lingering().nextDue());
         for (String system : holdings.held().systems()) {
             due = Moment.earlier(due, releaseDue(system));

@@ -179,13 +179,31 @@ public final class Holdings implements AutoCloseable {
                 leaseEnds.merge(system, before.getOrDefault(system, Moment.NEVER), Moment::earlier);
             }
         }
-        if (filter.whyNoLeases().isEmpty()) {
+        // An address keeps its lifetime while kernel leases come and go, because a change may disturb its routes.
+        if (filter.mayHaveLeases()) {
             addresses.renew(ends);
         }
+        clearCopiesIfChanged();
+        return refusals;
+    }
+
+    Moment leaseCheckDue() {
+        return filter.checkDue();
+    }
+
+    /** Finds out again whether this host has kernel leases. Returns why it has none, if so. */
+    Optional<String> checkKernelLeases() {
+        filter.check(leaseEnds, () -> systemsOfLeased(held.all()));
+        if (filter.whyNoLeases().isPresent()) {
+            clearCopiesIfChanged();
+        }
+        return filter.whyNoLeases();
+    }
+
+    private void clearCopiesIfChanged() {
         if (!held.isEmpty() && filter.hasChanged()) {
             clearCopies(held.keys());
         }
-        return refusals;
     }
 
     Moment regroupDue() {
@@ -293,14 +311,20 @@ public final class Holdings implements AutoCloseable {
         return address.spec().options().kernelLease() && filter.whyNoLeases().isEmpty();
     }
 
-    /** Puts the addresses that need it under a kernel lease. Returns the failures. */
-    private Map<AddressKey, Reply> guard(Collection<VirtualAddress> batch) {
+    /** Returns the system of each of these addresses that is configured with a kernel lease. */
+    private static Map<AddressKey, String> systemsOfLeased(Collection<VirtualAddress> batch) {
         Map<AddressKey, String> systems = new LinkedHashMap<>();
         for (VirtualAddress address : batch) {
-            if (needsKernelLease(address)) {
+            if (address.spec().options().kernelLease()) {
                 systems.put(address.key(), address.system());
             }
         }
+        return systems;
+    }
+
+    /** Puts the addresses that need it under a kernel lease. Returns the failures. */
+    private Map<AddressKey, Reply> guard(Collection<VirtualAddress> batch) {
+        Map<AddressKey, String> systems = systemsOfLeased(batch);
         Map<String, PacketFilter.Refusal> refusals = systems.isEmpty() ? Map.of() : filter.renew(leaseEnds, systems);
         Map<AddressKey, Reply> failures = new HashMap<>();
         for (Map.Entry<AddressKey, String> each : systems.entrySet()) {

@@ -17,13 +17,16 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The kernel leases of one driver: nftables rules that silence an address when its lease expires, even if both the
@@ -78,6 +81,9 @@ final class KernelLease {
 
     private long intactGeneration = Nftables.NO_GENERATION;
     private Moment regroupDue = Moment.FOREVER;
+
+    /** See {@link #obstacle}. */
+    private @Nullable String obstacle;
 
     /** The tag begins the names of all tables of this driver. */
     KernelLease(Nftables nftables, Nft nft, Renewals renewals, Supplier<Moment> clock, Log log, String tag) {
@@ -177,6 +183,7 @@ final class KernelLease {
         }
         try {
             armOrRebuild(added);
+            obstacle = null;
             Moment[] ends = slots.ends();
             Moment now = clock.get();
             for (String system : slots.systems()) {
@@ -187,7 +194,7 @@ final class KernelLease {
                 }
             }
         } catch (IOException e) {
-            timers = List.of();
+            onFailure(e);
             // The agent knows these first words, and no longer counts on the kernel.
             Refusal refusal = new Refusal("no kernel lease: " + e.getMessage(), false);
             for (String system : slots.systems()) {
@@ -196,6 +203,57 @@ final class KernelLease {
         }
         regroupDue = slots.isUneven() ? Moment.earlier(regroupDue, clock.get().plus(REGROUP_DELAY)) : Moment.FOREVER;
         return refusals;
+    }
+
+    /**
+     * Tries whether a takeover would get a lease, and makes the tables again if they are gone. Does nothing while there
+     * are leases, because their renewals show that.
+     */
+    void probeIfIdle() throws IOException {
+        if (!systems.isEmpty()) {
+            return;
+        }
+        try {
+            if (!isIntact()) {
+                rebuild(Nft.IDLE_TIMEOUT);
+            }
+            renewals.send(tables, Renewals.Order.NOTHING);
+            obstacle = null;
+        } catch (IOException e) {
+            onFailure(e);
+            throw e;
+        }
+    }
+
+    private void onFailure(IOException cause) {
+        timers = List.of();
+        if (cause instanceof NftRunner.UnsupportedException) {
+            obstacle = cause.getMessage();
+        }
+    }
+
+    /** Returns a failure since the last successful renewal or probe that may last, such as a frame that was missed. */
+    Optional<String> obstacle() {
+        return Optional.ofNullable(obstacle);
+    }
+
+    /** Notes that the {@link #obstacle} has not lasted. */
+    void dismissObstacle() {
+        obstacle = null;
+    }
+
+    /**
+     * Forgets all leases, and returns true, unless the kernel still enforces one. Such an address is going to fall
+     * silent and be released, and until then the agent may count on that. Addresses without a lease stay silent.
+     */
+    boolean tryGiveUp() throws IOException {
+        if (!systems.isEmpty() && !Collections.disjoint(systems.keySet(), readGuarded())) {
+            return false;
+        }
+        timers = List.of();
+        regroupDue = Moment.FOREVER;
+        List.copyOf(systems.keySet()).forEach(this::forget);
+        return true;
     }
 
     private void note(AddressKey key, String system) {

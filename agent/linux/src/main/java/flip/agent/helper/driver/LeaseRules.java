@@ -64,6 +64,18 @@ final class LeaseRules {
                 }
             """;
 
+    private static final String TRIAL = """
+            table $table
+            delete table $table
+            table $table {
+                counter renewed { }
+                chain renewals {
+                    type filter hook $hook priority -1000;
+                    $match meta iiftype loopback @nh,256,64 $token counter name renewed drop
+                }
+            }
+            """;
+
     private static final String UPDATE =
             "@nh,352,32 %1$s update @timers { meta mark timeout %1$sms } counter name renewed drop\n";
 
@@ -121,13 +133,31 @@ final class LeaseRules {
 
     /** Returns the script, which replaces any tables of this name. They obey only the packets with this token. */
     static String script(String name, long token) {
-        return table("inet " + name, "prerouting", "ip protocol " + RenewalPackets.IP_PROTOCOL, token)
-                + inetRules()
-                + table("arp " + name, "input", "arp operation " + RenewalPackets.ARP_OPERATION, token)
-                + arpRules();
+        String common = commonRules();
+        return forInet(common, name, token) + inetRules() + forArp(common, name, token) + arpRules();
     }
 
-    private static String table(String table, String hook, String match, long token) {
+    /** Returns the script for a {@link RenewalTrial}, whose tables count the same packets at the same hooks. */
+    static String trialScript(String name, long token) {
+        return forInet(TRIAL, name, token) + forArp(TRIAL, name, token);
+    }
+
+    private static String forInet(String template, String name, long token) {
+        return fill(template, "inet " + name, "prerouting", "ip protocol " + RenewalPackets.IP_PROTOCOL, token);
+    }
+
+    private static String forArp(String template, String name, long token) {
+        return fill(template, "arp " + name, "input", "arp operation " + RenewalPackets.ARP_OPERATION, token);
+    }
+
+    private static String fill(String template, String table, String hook, String match, long token) {
+        return template.replace("$table", table)
+                .replace("$hook", hook)
+                .replace("$match", match)
+                .replace("$token", "0x" + Long.toHexString(token));
+    }
+
+    private static String commonRules() {
         StringBuilder leases = new StringBuilder();
         StringBuilder marks = new StringBuilder();
         for (int slot = 0; slot < LeaseSlots.COUNT; slot++) {
@@ -140,13 +170,9 @@ final class LeaseRules {
         for (long millis : TIMEOUTS) {
             updates.append(String.format(UPDATE, millis));
         }
-        return TABLE.replace("$table", table)
+        return TABLE
                 + leases
-                + RENEWAL.replace("$hook", hook)
-                        .replace("$match", match)
-                        .replace("$token", "0x" + Long.toHexString(token))
-                        .replace("$marks", marks)
-                        .replace("$updates", updates)
+                + RENEWAL.replace("$marks", marks).replace("$updates", updates)
                 + sets("guarded4", "4", "ipv4_addr")
                 + sets("guarded_link", LINK, "devgroup");
     }

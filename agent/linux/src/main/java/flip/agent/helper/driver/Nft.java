@@ -14,6 +14,11 @@ interface Nft {
     /** For a run during which the agent may ask for the clock. The caller tries again later, with the same script. */
     Duration SHORT_TIMEOUT = Duration.ofMillis(200);
 
+    /**
+     * The same for a run that nothing waits for. This is less than any time limit that the agent sets for an answer.
+     */
+    Duration IDLE_TIMEOUT = Duration.ofMillis(50);
+
     /** Carries out the script as one transaction. */
     void run(String script, Duration timeout) throws IOException;
 }

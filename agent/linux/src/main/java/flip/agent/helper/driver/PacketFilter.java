@@ -19,11 +19,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Everything that a driver does with nftables: the {@link KernelLease} and the {@link LeavingTable}. On a host that
  * lacks one of them, its methods do nothing. A method that declares no exception logs its failures. Not thread-safe.
+ *
+ * <p>A firewall may begin or cease to drop the renewals at any time, so {@link #check} keeps finding out whether this
+ * host has kernel leases. A missed frame only starts a {@link RenewalTrial}, because a busy host misses some, too.
  */
 public final class PacketFilter implements AutoCloseable {
     /** No host has these addresses: see RFC 1122 §3.2.1.3 and RFC 6666. */
@@ -31,6 +35,9 @@ public final class PacketFilter implements AutoCloseable {
 
     /** No interface has this index. */
     private static final int WARM_UP_INDEX = 0;
+
+    /** Short enough for the next check to take the result of an {@code nft} that has gone on in the background. */
+    private static final Duration CHECK_PERIOD = Duration.ofSeconds(2);
 
     private final Kernel kernel;
     private final Log log;
@@ -40,6 +47,7 @@ public final class PacketFilter implements AutoCloseable {
     private final LeavingTable leaving;
     private final RenewalPackets renewals;
     private final KernelLease lease;
+    private final RenewalTrial trial;
 
     private boolean hasNftables;
     private boolean prepared;
@@ -48,6 +56,9 @@ public final class PacketFilter implements AutoCloseable {
     private long seenGeneration = Nftables.NO_GENERATION;
 
     private @Nullable String whyNoLeases;
+
+    /** Never, on a host that cannot have the rules. */
+    private Moment checkDue = Moment.FOREVER;
 
     /**
      * Why a system got no kernel lease.
@@ -65,6 +76,7 @@ public final class PacketFilter implements AutoCloseable {
         leaving = new LeavingTable(nftables, nft, tag);
         renewals = new RenewalPackets(kernel, nftables);
         lease = new KernelLease(nftables, leaving::createWith, renewals, kernel::now, log, tag);
+        trial = new RenewalTrial(nftables, new NftRunner(kernel, lock.fd()), renewals, tag);
     }
 
     /**
@@ -122,6 +134,7 @@ public final class PacketFilter implements AutoCloseable {
             lease.inherit(leftovers());
         }
         prepared = true;
+        checkDue = kernel.now().plus(CHECK_PERIOD);
         try {
             for (Table table : nftables.tables()) {
                 if (table.name().startsWith(tag + "_") && !(keepGuarding && lease.owns(table))) {
@@ -133,6 +146,11 @@ public final class PacketFilter implements AutoCloseable {
             warmUp();
         } catch (NftRunner.UnsupportedException e) {
             whyNoLeases = e.getMessage();
+            if (lease.isBuilt()) {
+                lease.tryGiveUp(); // Only the frames have failed, and they may still be on their way.
+            } else {
+                checkDue = Moment.FOREVER;
+            }
             prepareOnlyTheDrop();
         } catch (IOException e) {
             // A busy host keeps the protection: each `alive` tries again, or fails.
@@ -169,7 +187,63 @@ public final class PacketFilter implements AutoCloseable {
         }
     }
 
-    /** Returns why this host has no kernel leases, if so. Valid after {@link #prepare}. */
+    /** Returns whether this host has kernel leases, or will have them as soon as the renewals arrive. */
+    boolean mayHaveLeases() {
+        return whyNoLeases == null || checkDue.isBefore(Moment.FOREVER);
+    }
+
+    /** Returns the moment at which {@link #check} is due. */
+    Moment checkDue() {
+        return checkDue;
+    }
+
+    /**
+     * Gives up the kernel leases if their renewals are dropped, and takes them up again when that has ended.
+     *
+     * @param wanted supplies the held addresses that should have a kernel lease, each with its system
+     */
+    void check(Map<String, Moment> leaseEnds, Supplier<Map<AddressKey, String>> wanted) {
+        try {
+            if (whyNoLeases == null) {
+                giveUpIfDropped();
+            } else if (trial.runRound() == RenewalTrial.Outcome.PASSED) {
+                trial.end();
+                resume(leaseEnds, wanted.get());
+            }
+        } catch (IOException e) {
+            log.warn("the check of kernel leases will be repeated: " + e.getMessage());
+        }
+        boolean isInDoubt = whyNoLeases == null && lease.obstacle().isPresent();
+        checkDue = kernel.now().plus(isInDoubt ? RenewalTrial.ROUND_DELAY : CHECK_PERIOD);
+    }
+
+    private void giveUpIfDropped() throws IOException {
+        Optional<String> obstacle = lease.obstacle();
+        RenewalTrial.Outcome outcome = obstacle.isEmpty() ? RenewalTrial.Outcome.PASSED : trial.runRound();
+        if (outcome == RenewalTrial.Outcome.PASSED) {
+            trial.end();
+            lease.dismissObstacle();
+            if (obstacle.isEmpty()) {
+                lease.probeIfIdle();
+            }
+        } else if (outcome == RenewalTrial.Outcome.FAILED && lease.tryGiveUp()) {
+            whyNoLeases = obstacle.orElseThrow();
+            assumeChanged(); // What is left of the tables must not silence the held addresses.
+        }
+    }
+
+    /** The agent counts on a kernel lease for every address once it hears of them, so this guards all or none. */
+    private void resume(Map<String, Moment> leaseEnds, Map<AddressKey, String> wanted) throws IOException {
+        lease.probeIfIdle();
+        if (lease.renew(leaseEnds, wanted).isEmpty()) {
+            whyNoLeases = null;
+        } else {
+            assumeChanged();
+            lease.unguard(wanted.keySet());
+        }
+    }
+
+    /** Returns why this host has no kernel leases, if so. Valid after {@link #prepare}, and until {@link #check}. */
     public Optional<String> whyNoLeases() {
         return Optional.ofNullable(whyNoLeases);
     }
@@ -181,7 +255,14 @@ public final class PacketFilter implements AutoCloseable {
      * @param leaseEnds the end of the lease for each system; a missing one counts as ended
      */
     public Map<String, Refusal> renew(Map<String, Moment> leaseEnds, Map<AddressKey, String> systemOfNewAddresses) {
-        return whyNoLeases == null ? lease.renew(leaseEnds, systemOfNewAddresses) : Map.of();
+        if (whyNoLeases != null) {
+            return Map.of();
+        }
+        Map<String, Refusal> refusals = lease.renew(leaseEnds, systemOfNewAddresses);
+        if (lease.obstacle().isPresent()) {
+            checkDue = Moment.earlier(checkDue, kernel.now().plus(RenewalTrial.ROUND_DELAY));
+        }
+        return refusals;
     }
 
     /** Returns whether the kernel guards addresses by tables that this driver can neither renew nor replace. */
@@ -294,6 +375,7 @@ public final class PacketFilter implements AutoCloseable {
                 nft.abandon();
                 leaving.delete();
                 lease.deleteIfIdle();
+                trial.end();
             }
         } catch (IOException e) {
             log.warn("cannot delete the tables " + tag + "_*: " + e.getMessage());

@@ -37,8 +37,8 @@ final class RenewalPackets implements Renewals, AutoCloseable {
     /** A frame usually arrives before the call returns, but a busy host may leave it in a queue for ksoftirqd. */
     private static final Duration TIMEOUT = Duration.ofMillis(150);
 
-    /** The trial decides for the life of the driver, so a busy host must not fail it. */
-    private static final Duration TRIAL_TIMEOUT = Duration.ofSeconds(1);
+    /** A driver that starts has time, and a busy host must not make it begin without kernel leases. */
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(1);
 
     private static final Duration POLL = Duration.ofMillis(1);
 
@@ -58,14 +58,19 @@ final class RenewalPackets implements Renewals, AutoCloseable {
 
     /** Tries tables that have no lease yet, and throws an {@link UnsupportedException} if frames cannot reach them. */
     void tryOut(LeaseTables tables) throws IOException {
-        send(tables, new Order(LeaseRules.timer(0, 0), true, 0), TRIAL_TIMEOUT);
+        send(tables, Order.NOTHING, START_TIMEOUT);
+    }
+
+    /** Sends the frames of an order without waiting for them. */
+    void sendUnconfirmed(LeaseTables tables, Order order) throws IOException {
+        send(Ethernet.ETH_P_IP, packet(IP_HEADER, tables.token(), order));
+        send(Ethernet.ETH_P_ARP, packet(ARP_HEADER, tables.token(), order));
     }
 
     private void send(LeaseTables tables, Order order, Duration timeout) throws IOException {
         long inet = nftables.counter(tables.inet(), LeaseRules.COUNTER);
         long arp = nftables.counter(tables.arp(), LeaseRules.COUNTER);
-        send(Ethernet.ETH_P_IP, packet(IP_HEADER, tables.token(), order));
-        send(Ethernet.ETH_P_ARP, packet(ARP_HEADER, tables.token(), order));
+        sendUnconfirmed(tables, order);
         Moment deadline = kernel.now().plus(timeout);
         while (true) {
             // The clock is read first, so that a stall of this process is not taken for a lost frame.
@@ -106,6 +111,8 @@ final class RenewalPackets implements Renewals, AutoCloseable {
             throw switch (e.errno()) {
                 case ErrnoException.EPERM -> new UnsupportedException("run the agent as root or give it CAP_NET_RAW");
                 case ErrnoException.ENETDOWN -> new UnsupportedException("the interface lo is down");
+                case ErrnoException.ENOBUFS ->
+                    new UnsupportedException("its renewals are dropped: does the interface lo have an egress filter?");
                 default -> e.isTransient() ? e : new UnsupportedException("cannot send a renewal: " + e.getMessage());
             };
         }

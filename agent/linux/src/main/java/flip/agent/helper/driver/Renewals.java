@@ -11,7 +11,10 @@ interface Renewals {
      * @param isReplacing whether the element is deleted first, instead of being changed in place
      * @param millis one of {@link LeaseRules#TIMEOUTS}, which runs from the order's arrival, or 0 to leave it deleted
      */
-    record Order(int timer, boolean isReplacing, long millis) {}
+    record Order(int timer, boolean isReplacing, long millis) {
+        /** Changes no timer, and is only counted. */
+        static final Order NOTHING = new Order(LeaseRules.timer(0, 0), false, 0);
+    }
 
     /**
      * Returns once both tables have carried out the order.
