@@ -1,4 +1,5 @@
 # An image of flip, from the archive of `bin/package tar`. docs/start/install.md says how to build and run it.
+# The nft of Debian 12 would crash on the firewall of a newer host, which would cost flip its kernel lease.
 FROM debian:13-slim
 
 # Witnesses and alerts use ssh, and curl with TLS.

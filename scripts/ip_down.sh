@@ -82,7 +82,7 @@ drop_incoming() {
 	trap 'exit 143' TERM
 	trap 'exit 130' INT
 	briefly nft "add table inet $table
-		add set inet $table leaving { type ipv${family}_addr; flags timeout; }
+		add set inet $table leaving { typeof $header daddr; flags timeout; }
 		add element inet $table leaving { $address timeout 2s }
 		add chain inet $table incoming { type filter hook input priority -300; }
 		add rule inet $table incoming $header daddr @leaving drop"

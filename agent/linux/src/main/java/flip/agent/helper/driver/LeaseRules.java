@@ -23,6 +23,9 @@ import flip.agent.helper.net.VirtualMacLinks;
  * <p>Firewall tools save these tables, and restore them at any time. So they name no interface, which may be missing at
  * boot. And they drop nothing on a host that does not have the address. A set or chain needs a new name when its type
  * or hook changes, or tables that an older version saved could not be restored over these.
+ *
+ * <p>All of flip's sets are declared with {@code typeof}. For a plain {@code type}, nft 1.1.2 and later store a note in
+ * the kernel on which any older nft crashes. Both meet where a container shares the network of its host.
  */
 final class LeaseRules {
     static final String GUARDED = "guarded";
@@ -41,7 +44,7 @@ final class LeaseRules {
             table $table
             delete table $table
             table $table {
-                set timers { type mark; flags dynamic, timeout; }
+                set timers { typeof meta mark; flags dynamic, timeout; }
                 counter renewed { }
             """;
 
@@ -173,8 +176,7 @@ final class LeaseRules {
         return TABLE
                 + leases
                 + RENEWAL.replace("$marks", marks).replace("$updates", updates)
-                + sets("guarded4", "4", "ipv4_addr")
-                + sets("guarded_link", LINK, "devgroup");
+                + sets("guarded_link", LINK, "meta oifgroup");
     }
 
     private static String inetRules() {
@@ -184,9 +186,10 @@ final class LeaseRules {
         String dropFromHere = "fib saddr type local drop; fib saddr . oif type local drop";
         return String.join(
                 "",
-                sets("guarded6", "6", "ipv6_addr"),
-                "set places4 { type mark . ipv4_addr; }\n",
-                "set places6 { type mark . ipv6_addr; }\n",
+                sets("guarded4", "4", "ip daddr"),
+                sets("guarded6", "6", "ip6 daddr"),
+                "set places4 { typeof meta mark . ip daddr; }\n",
+                "set places6 { typeof meta mark . ip6 daddr; }\n",
                 // These hooks run before and after NAT, so an address that only leads to a container is guarded, too.
                 // Packets of other hosts also pass there.
                 ipHook("incoming", "prerouting priority -300", "to", "daddr", dropIncoming),
@@ -203,16 +206,17 @@ final class LeaseRules {
     }
 
     private static String arpRules() {
-        return check("says4", "4", "arp saddr ip", "drop")
+        return sets("guarded4", "4", "arp saddr ip")
+                + check("says4", "4", "arp saddr ip", "drop")
                 + ARP_HOOK
                 + linkHook("output priority -300", "out", "meta oifgroup")
                 + "}\n";
     }
 
-    private static String sets(String guarded, String kind, String type) {
-        StringBuilder sets = new StringBuilder(String.format("set %s { type %s; }\n", guarded, type));
+    private static String sets(String guarded, String kind, String field) {
+        StringBuilder sets = new StringBuilder(String.format("set %s { typeof %s; }\n", guarded, field));
         for (int slot = 0; slot < LeaseSlots.COUNT; slot++) {
-            sets.append(String.format("set %s { type %s; }\n", slotSet(slot, kind), type));
+            sets.append(String.format("set %s { typeof %s; }\n", slotSet(slot, kind), field));
         }
         return sets.toString();
     }

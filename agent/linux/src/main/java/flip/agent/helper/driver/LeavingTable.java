@@ -29,8 +29,8 @@ final class LeavingTable {
     private static final String SCRIPT = """
             table inet $name {
                 flags dormant;
-                set leaving4 { type ipv4_addr; flags timeout; }
-                set leaving6 { type ipv6_addr; flags timeout; }
+                set leaving4 { typeof ip daddr; flags timeout; }
+                set leaving6 { typeof ip6 daddr; flags timeout; }
                 chain incoming {
                     type filter hook input priority -300;
                     ip daddr @leaving4 drop

@@ -62,8 +62,8 @@ public final class LingerTables {
             table $ip $name
             delete table $ip $name
             table $ip $name {
-                set lingering { type $type; timeout $timeout; }
-                set held { type $type; flags timeout; }
+                set lingering { typeof $ip daddr; timeout $timeout; }
+                set held { typeof $ip daddr; flags timeout; }
                 $maps
                 chain pass {
                     $holds
@@ -91,7 +91,7 @@ public final class LingerTables {
             }
             """;
 
-    private static final String MAP = "map $map { type $type : $type; flags timeout; }\n";
+    private static final String MAP = "map $map { typeof $ip daddr : $ip daddr; flags timeout; }\n";
 
     /**
      * Each renewal replaces the elements of a map. A packet that is looked up just then may miss both the old and the
@@ -109,9 +109,9 @@ public final class LingerTables {
             table arp $name
             delete table arp $name
             table arp $name {
-                set lingering { type ipv4_addr; timeout $timeout; }
-                set former_arp_ignore { type mark; timeout $timeout; }
-                set former_arp_announce { type mark; timeout $timeout; }
+                set lingering { typeof arp saddr ip; timeout $timeout; }
+                set former_arp_ignore { typeof meta mark; timeout $timeout; }
+                set former_arp_announce { typeof meta mark; timeout $timeout; }
                 chain outgoing {
                     type filter hook output priority -300;
                     arp saddr ip @lingering drop
@@ -135,12 +135,10 @@ public final class LingerTables {
     public String script() {
         String ipv4 = ipTable(List.of(FORMER))
                 .replace("$ip", "ip")
-                .replace("$type", "ipv4_addr")
                 .replace("$ttl", "ttl")
                 .replace("$icmp", "icmp");
         String ipv6 = ipTable(List.of(FORMER, FORMER_LOCAL))
                 .replace("$ip", "ip6")
-                .replace("$type", "ipv6_addr")
                 .replace("$ttl", "hoplimit")
                 .replace("$icmp", "ipv6-icmp");
         return (ipv4 + ipv6 + ARP_TABLE).replace("$name", ip.name()).replace("$timeout", RESTRICTION_TIMEOUT);
