@@ -2,7 +2,6 @@ package flip.lab.sim;
 
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.MultimapBuilder;
-import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Table;
 import com.google.common.collect.TreeBasedTable;
 import flip.lab.check.DatumStep;
@@ -13,7 +12,6 @@ import flip.membership.protocol.ServerId;
 import flip.systems.Node;
 import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.DatumName;
-import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Step;
 import flip.systems.placement.Move;
 import flip.systems.placement.PlacedGroup;
@@ -22,7 +20,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -34,14 +31,11 @@ import java.util.stream.Stream;
  * so it is enough that it has served the item at some time since the view before the move.
  *
  * <p>A server may keep or restore the former settings of an item if the new ones cannot work. The item is then served
- * by the steps that it had there when the configuration changed, and has arrived all the same.
+ * by its {@link FormerSteps}, and has arrived all the same.
  */
 final class ArrivalMonitor implements SimHost.Listener {
     /** The wait for one group, whose move was ordered in a view that was first installed at {@code since}. */
     private record Wait(PlacedGroup placed, List<Move> moves, Duration since) {}
-
-    /** The steps that a datum had when the configuration replaced them while the server held it. */
-    private record FormerSteps(DatumName datum, List<Step> steps) {}
 
     /** The value of {@link #servedUntil} while the service lasts. */
     private static final Duration STILL = Duration.ofNanos(Long.MAX_VALUE);
@@ -49,8 +43,7 @@ final class ArrivalMonitor implements SimHost.Listener {
     private final Cluster cluster;
     private final ListMultimap<ServerId, Wait> waits =
             MultimapBuilder.treeKeys().arrayListValues().build();
-    private final SetMultimap<ServerId, FormerSteps> formerSteps =
-            MultimapBuilder.treeKeys().linkedHashSetValues().build();
+    private final FormerSteps formerSteps;
     private final Map<ServerId, Plan> plans = new TreeMap<>();
     private final Table<DatumStep, ServerId, Duration> servedUntil = TreeBasedTable.create();
 
@@ -61,6 +54,7 @@ final class ArrivalMonitor implements SimHost.Listener {
 
     ArrivalMonitor(Cluster cluster) {
         this.cluster = cluster;
+        formerSteps = new FormerSteps(cluster);
         cluster.holds().onServiceChange(this::serviceChanged);
         cluster.holds().all().forEach(it -> serviceChanged(it.datum()));
         cluster.hosts().forEach(it -> it.listen(this));
@@ -93,7 +87,7 @@ final class ArrivalMonitor implements SimHost.Listener {
             return;
         }
         if (!before.view().configVersion().equals(plan.view().configVersion())) {
-            rememberSteps(host.id(), before, plan);
+            formerSteps.configured(host.id(), before, plan);
         }
         Duration since = Objects.requireNonNull(installedAt.get(before.view().clusterId(), before.epoch()));
         waits.get(host.id()).removeIf(it -> !isStillOrdered(it, plan));
@@ -109,20 +103,6 @@ final class ArrivalMonitor implements SimHost.Listener {
         }
     }
 
-    private void rememberSteps(ServerId server, Plan before, Plan plan) {
-        for (Hold hold : cluster.holds().byServer(server)) {
-            Optional<List<Step>> present = plan.find(hold.datum()).map(ArrivalMonitor::steps);
-            before.find(hold.datum())
-                    .map(ArrivalMonitor::steps)
-                    .filter(it -> !present.equals(Optional.of(it)))
-                    .ifPresent(it -> formerSteps.put(server, new FormerSteps(hold.datum(), it)));
-        }
-    }
-
-    private static List<Step> steps(PlacedGroup placed) {
-        return placed.spec().steps().stream().map(ResourceAgent::step).toList();
-    }
-
     /** A command gives up once its item goes elsewhere. */
     private static boolean isStillOrdered(Wait wait, Plan plan) {
         PlacedGroup former = wait.placed();
@@ -135,6 +115,7 @@ final class ArrivalMonitor implements SimHost.Listener {
 
     @Override
     public void stepped(SimHost host) {
+        formerSteps.update(host.id(), host.node().orElseThrow().plan());
         if (isJudging) {
             waits.get(host.id()).removeIf(wait -> hasEnded(host, wait));
         }
@@ -158,10 +139,8 @@ final class ArrivalMonitor implements SimHost.Listener {
     }
 
     private boolean hasServed(ServerId server, Move move, Wait wait) {
-        Stream<List<Step>> former = formerSteps.get(server).stream()
-                .filter(it -> it.datum().equals(move.datum()))
-                .map(FormerSteps::steps);
-        return Stream.concat(Stream.of(steps(wait.placed())), former)
+        Stream<List<Step>> former = formerSteps.since(wait.since(), server, move.datum());
+        return Stream.concat(Stream.of(FormerSteps.steps(wait.placed())), former)
                 .anyMatch(steps -> steps.stream().allMatch(it -> hasServed(server, move, it, wait)));
     }
 
@@ -178,6 +157,7 @@ final class ArrivalMonitor implements SimHost.Listener {
     public void stopped(SimHost host) {
         waits.removeAll(host.id());
         plans.remove(host.id());
+        formerSteps.stopped(host.id());
     }
 
     @Override

@@ -10,6 +10,7 @@ import flip.mutant.Mutant;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Step;
+import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.Move;
 import flip.systems.reconciler.HoldingState;
 import java.time.Duration;
@@ -30,6 +31,10 @@ class SimArrivalTest {
     private static String successorIsSlow() {
         SimFixture sim = SimFixture.with(SimFixture.simConfig(3, 2, TIMING, "x", "y"));
         new ArrivalMonitor(sim.cluster());
+        return failOverToSlowScripts(sim);
+    }
+
+    private static String failOverToSlowScripts(SimFixture sim) {
         long slowNanos = Duration.ofSeconds(4).toNanos();
         return sim.violatedBy(() -> {
                     sim.run(5000);
@@ -83,6 +88,40 @@ class SimArrivalTest {
                         () -> sim.until(() -> sim.host("e").node().orElseThrow().hasArrived(List.of(move)))))
                 .isEmpty();
         assertThat(sim.cluster().holds().of(X)).map(Hold::step).containsExactly(Step.SCRIPTS);
+    }
+
+    /** The server b has held x with the driver alone, but has worked with the added script since then. */
+    private static String successorHasHadFewerSteps() {
+        SimConfig driven = SimFixture.driven(SimFixture.simConfig(3, 2, TIMING, "x"));
+        SimFixture sim = SimFixture.with(driven);
+        new ArrivalMonitor(sim.cluster());
+        sim.host("a").crash();
+        sim.until(() -> isAlive(sim.host("b")));
+        SystemSpec system = driven.systems().getFirst();
+        SystemSpec scripted =
+                SimConfigs.withSteps(system, ImmutableList.of(system.firstStep(), SimConfigCodec.scripts()));
+        sim.cluster().offer(sim.host("b"), driven.with(ImmutableList.of(scripted)));
+        sim.run(5000);
+        sim.host("a").start();
+        sim.until(() -> isAlive(sim.host("a")));
+        // Without another view, the time in which b still served x would count for the next move.
+        sim.host("c").crash();
+        sim.host("c").start();
+        return failOverToSlowScripts(sim);
+    }
+
+    @Test
+    @Tag("slow")
+    void formerSettingsExcuseNothingOnceTheNewOnesHaveWorked() {
+        Mutant onlyBLacksNothingOnceItHasTheAddress = Mutant.of(
+                "flip.systems.reconciler.Acquirer",
+                "boolean lacksRequired = nextRequired(placed).isPresent();",
+                "boolean lacksRequired = nextRequired(placed)"
+                        + ".filter(it -> it.position() == 0 || !self.value().equals(\"b\")).isPresent();");
+
+        assertThat(successorHasHadFewerSteps()).isEmpty();
+        assertThat(onlyBLacksNothingOnceItHasTheAddress.run(SimArrivalTest::successorHasHadFewerSteps))
+                .isEqualTo("I31");
     }
 
     /** The owner goes on without the new item, and reports that it lacks nothing. */
