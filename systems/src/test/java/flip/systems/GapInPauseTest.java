@@ -8,17 +8,33 @@ import flip.membership.protocol.Fitness;
 import flip.systems.catalog.FailbackPolicy;
 import flip.systems.catalog.Order;
 import flip.systems.catalog.Program;
+import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.Step;
 import flip.systems.catalog.Supervision;
+import flip.systems.catalog.SystemSpec;
 import flip.systems.event.Event;
+import flip.systems.event.Run;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The network is away during a pause. The owner of x is a, that of y is b, and failback is manual. */
 class GapInPauseTest {
-    private final OperatedCluster cluster =
-            new OperatedCluster(Given.stopping(Given.spec(OperatedCluster.IDS, "x", "y"))
-                    .with(Supervision.of(ImmutableList.of(), false, FailbackPolicy.MANUAL, Program.NONE)));
-    private final NodeCluster all = cluster.all;
+    private static final ResourceAgent ADDRESS = new ResourceAgent.Driver("ip_driver");
+    private static final ResourceAgent SCRIPTS = new ResourceAgent.Scripts("start", "stop");
+    private static final ResourceAgent JOB = new ResourceAgent.Driver(ResourceAgent.JOBS);
+    private static final SystemSpec SYSTEM = Given.stopping(Given.spec(OperatedCluster.IDS, "x", "y"))
+            .with(Supervision.of(ImmutableList.of(), false, FailbackPolicy.MANUAL, Program.NONE));
+
+    private OperatedCluster cluster = new OperatedCluster(SYSTEM);
+    private NodeCluster all = cluster.all;
+
+    /** Replaces the cluster by one with these steps instead of {@code ip_up} and {@code ip_down}. */
+    private void operate(ResourceAgent... steps) {
+        cluster = new OperatedCluster(Given.withSteps(SYSTEM, steps));
+        all = cluster.all;
+    }
 
     private void cut(String... servers) {
         List.of(servers).forEach(all::cut);
@@ -124,6 +140,84 @@ class GapInPauseTest {
 
         cut("a");
         heal();
+
+        assertThat(cluster.runs("a")).containsExactly("down x");
+    }
+
+    @Test
+    void aServiceOfTheUsersScriptsWaitsForTheEndOfThePause() {
+        operate(SCRIPTS);
+        cluster.pause();
+
+        cut("a");
+        heal();
+        assertThat(cluster.runs("a")).containsExactly("down x");
+
+        cluster.resume();
+        assertThat(all.table()).containsExactly("x a", "y b");
+    }
+
+    @Test
+    void soDoesTheAddressInFrontOfSuchAService() {
+        operate(ADDRESS, SCRIPTS);
+        cluster.pause();
+
+        cut("a");
+        heal();
+
+        assertThat(cluster.runs("a")).containsExactly("down x", "down x");
+    }
+
+    @Test
+    void theAddressOfSuchAServiceThatStillRunsIsTakenBack() {
+        operate(ADDRESS, SCRIPTS);
+        cluster.pause();
+
+        all.testNode("a").step(new Event.Lost("ip", "x", Step.DRIVER, "its driver has ended"));
+        all.passes(OperatedCluster.A_WHILE);
+
+        assertThat(cluster.runs("a")).containsExactly("down x", "alive x");
+        assertThat(all.testNode("a").runs).extracting(Run::step).containsOnly(Step.DRIVER);
+    }
+
+    @Test
+    void aJobThatWasRunningIsTakenBack() {
+        operate(ADDRESS, JOB);
+        cluster.pause();
+
+        cut("a");
+        heal();
+
+        assertThat(cluster.runs("a")).containsExactly("down x", "down x", "alive x", "alive x");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aJobThatHadFinishedStaysSo(boolean isBeforePause) {
+        operate(JOB);
+        Runnable finish = () -> all.testNode("a").step(new Event.Finished("ip", "x"));
+        (isBeforePause ? List.of(finish, cluster::pause) : List.of(cluster::pause, finish)).forEach(Runnable::run);
+
+        cut("a");
+        heal();
+        assertThat(cluster.runs("a")).containsExactly("down x");
+
+        cluster.resume();
+        cluster.pause();
+        cut("a");
+        heal();
+        assertThat(cluster.runs("a")).containsExactly("down x", "alive x", "down x", "alive x");
+    }
+
+    /** An agent that wakes from a stall sees the end of its lease before it reads what its driver has reported. */
+    @Test
+    void aJobWhoseStopIsReportedAfterTheEndOfTheLeaseStaysStopped() {
+        operate(JOB);
+        cluster.pause();
+
+        all.testNode("a").pauses(OperatedCluster.A_WHILE);
+        all.testNode("a").step(new Event.Failed("ip", "x", Step.JOB, "the job ended by signal 15"));
+        all.passes(OperatedCluster.A_WHILE);
 
         assertThat(cluster.runs("a")).containsExactly("down x");
     }

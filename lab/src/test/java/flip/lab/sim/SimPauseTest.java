@@ -13,13 +13,16 @@ import flip.systems.placement.DocumentDraft;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The network is away during {@code flip pause}, under all the invariants. The server c is an arbiter. */
 class SimPauseTest {
     private static final DatumName DATUM = new DatumName("lock", "x");
     private static final Order PAUSE = Order.pause(new Order.Metadata("operator", 0, 0, ""));
+
+    /** The gaps end before the lease does, around that moment, around the vote, and long after it. */
+    private static final List<Long> GAPS_MILLIS =
+            List.of(500L, 700L, 800L, 900L, 1000L, 1100L, 1200L, 1300L, 1400L, 2000L, 20_000L);
 
     private static SimFixture paused(boolean isDriven) {
         SimConfig config = SimFixture.simConfig(3, 2, Swarm.timing(250, 1000, 375, 0, 3), "x");
@@ -28,22 +31,42 @@ class SimPauseTest {
         return sim;
     }
 
-    /** The gaps end before the lease does, around that moment, around the vote, and long after it. */
     @ParameterizedTest
-    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
-    void theOwnerHasItsDatumAgainAfterEachGap(boolean isDriven, boolean isTotal) {
-        SimFixture sim = paused(isDriven);
+    @ValueSource(booleans = {false, true})
+    void theOwnerHasItsAddressAgainAfterEachGap(boolean isTotal) {
+        SimFixture sim = paused(true);
 
-        for (long gapMillis : List.of(500L, 700L, 800L, 900L, 1000L, 1100L, 1200L, 1300L, 1400L, 2000L, 20_000L)) {
-            sim.part("a", "bc", true);
-            sim.part("b", "c", isTotal);
-            sim.run(gapMillis);
-            sim.part("a", "bc", false);
-            sim.part("b", "c", false);
-            sim.run(5_000);
+        for (long gapMillis : GAPS_MILLIS) {
+            gap(sim, gapMillis, isTotal);
 
             assertThat(holders(sim)).as("after a gap of %d ms", gapMillis).containsExactly("a");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theUsersAliveRunsOnlyAfterThePause(boolean isTotal) {
+        for (long gapMillis : GAPS_MILLIS) {
+            SimFixture sim = paused(false);
+            int before = sim.lines().size();
+
+            gap(sim, gapMillis, isTotal);
+            assertThat(sim.lines().stream().skip(before))
+                    .as("after a gap of %d ms", gapMillis)
+                    .noneMatch(it -> it.contains("runs ALIVE"));
+
+            change(sim, draft -> draft.removeIf(PAUSE::equals));
+            assertThat(holders(sim)).as("after a gap of %d ms", gapMillis).containsExactly("a");
+        }
+    }
+
+    private static void gap(SimFixture sim, long millis, boolean isTotal) {
+        sim.part("a", "bc", true);
+        sim.part("b", "c", isTotal);
+        sim.run(millis);
+        sim.part("a", "bc", false);
+        sim.part("b", "c", false);
+        sim.run(5_000);
     }
 
     @ParameterizedTest

@@ -223,7 +223,8 @@ public record SystemSpec(
         return kind != Kind.REPLICATE && (has(Step.JOB) || hasOwnAlive());
     }
 
-    private boolean hasOwnAlive() {
+    /** Returns whether {@code alive} is a script of the user, which may start anything, and not {@code ip_up}. */
+    public boolean hasOwnAlive() {
         return steps.stream().anyMatch(it -> it.step() == Step.SCRIPTS && !AddressTools.acquires(it.name(Verb.ALIVE)));
     }
 

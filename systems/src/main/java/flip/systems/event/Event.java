@@ -50,6 +50,9 @@ public sealed interface Event {
     /** Somebody else removed a held datum from this host. */
     record Removed(String system, String datum) implements Report, Finding {}
 
+    /** A job has ended by itself, and its {@code restart} setting says that it stays so. It still counts as held. */
+    record Finished(String system, String datum) implements Finding {}
+
     /**
      * A driver has begun to linger on an address. This comes just before the success of that run.
      *

@@ -90,6 +90,9 @@ public final class Holding {
     /** Whether the {@code alive} that began this holding has succeeded. */
     private boolean served;
 
+    /** Whether the job has ended by itself since its {@code alive}, without counting as failed. */
+    private boolean finished;
+
     private int aliveFailures;
     private int downFailures;
     private String lastFailure = "";
@@ -246,6 +249,7 @@ public final class Holding {
         downFailures = 0;
         reassigned = false;
         served = false;
+        finished = false;
         state = HoldingState.ACQUIRING;
         leasedUntil = leaseUntil;
         started(run);
@@ -253,6 +257,14 @@ public final class Holding {
 
     void markReassigned() {
         reassigned = true;
+    }
+
+    void markFinished() {
+        finished = true;
+    }
+
+    boolean isFinished() {
+        return finished && state == HoldingState.ALIVE;
     }
 
     boolean wasServed() {

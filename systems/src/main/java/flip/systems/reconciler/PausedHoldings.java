@@ -4,6 +4,7 @@ import flip.membership.Notice;
 import flip.membership.protocol.Moment;
 import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.Step;
 import flip.systems.placement.PlacedGroup;
 import flip.systems.placement.Plan;
 import java.util.Collection;
@@ -25,7 +26,10 @@ import java.util.TreeSet;
  * <ul>
  *   <li>The pause has lasted ever since this server held the group. Otherwise another server may have had it, and a
  *       pause runs no fence that would stop that server.
- *   <li>The operator has not taken over: no datum of the group was removed by hand, has failed or has new settings.
+ *   <li>The operator has not taken over: no datum of the group was removed by hand, has failed, has finished or has new
+ *       settings.
+ *   <li>No {@code alive} script of the user would have to run. flip cannot see that the operator has stopped such a
+ *       service and started it on another server, so it would start a second copy.
  *   <li>No other machine answers for the address, because the operator may have put it there by hand.
  * </ul>
  */
@@ -59,6 +63,7 @@ final class PausedHoldings {
                     .filter(it -> it.position() == 0 && holdings.state(it.name()) == HoldingState.ALIVE)
                     .forEach(it -> held.put(it.name(), it.configuredDatum()));
             held.values().removeIf(it -> plan.find(it.name()).isEmpty() || plan.isOutdated(it));
+            holdings.all().stream().filter(Holding::isFinished).forEach(it -> giveUp(it.name()));
         }
     }
 
@@ -75,6 +80,12 @@ final class PausedHoldings {
                 .plan()
                 .find(name)
                 .ifPresent(placed -> placed.configuredData().forEach(it -> held.remove(it.name())));
+    }
+
+    /** Notes that a job has ended by itself, which may be long before a pause. */
+    void finished(DatumName name) {
+        holdings.findAlive(name, Step.JOB).ifPresent(Holding::markFinished);
+        giveUp(name);
     }
 
     /** Checks all data, and sends the probes that are due. */
@@ -133,7 +144,14 @@ final class PausedHoldings {
         return !desiredState.isPaused()
                 || placed.configuredData().stream()
                         .map(ConfiguredDatum::name)
-                        .allMatch(name -> held.containsKey(name) && (isOnHost(name) || free.contains(name)));
+                        .allMatch(name -> held.containsKey(name)
+                                && (isOnHost(name) || free.contains(name))
+                                && !needsOwnAlive(placed, name));
+    }
+
+    private boolean needsOwnAlive(PlacedGroup placed, DatumName name) {
+        return placed.spec().hasOwnAlive()
+                && holdings.findAlive(name, Step.SCRIPTS).isEmpty();
     }
 
     private boolean isOnHost(DatumName name) {

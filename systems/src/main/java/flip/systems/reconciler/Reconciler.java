@@ -317,6 +317,7 @@ public final class Reconciler {
             case Event.Lost lost ->
                 results.lost(now, new DatumName(lost.system(), lost.datum()), lost.step(), lost.reason());
             case Event.Removed removed -> results.removed(now, new DatumName(removed.system(), removed.datum()));
+            case Event.Finished finished -> pausedHoldings.finished(new DatumName(finished.system(), finished.datum()));
             case Event.AddressSought sought ->
                 results.sought(now, new DatumName(sought.system(), sought.datum()), sought.isHere());
             case Event.AddressProbed probed -> {

@@ -207,12 +207,13 @@ final class RunResults {
      * server is asked to take the group.
      */
     void failed(Moment now, DatumName name, Step step, String reason) {
+        // After a stall, the end of the lease may have begun the release before this report is read.
+        pausedHoldings.giveUp(name);
         Holding holding = holdings.findAlive(name, step).orElse(null);
         Optional<PlacedGroup> placed = desiredState.plan().find(name);
         if (holding == null || placed.isEmpty()) {
             return;
         }
-        pausedHoldings.giveUp(name);
         SystemSpec spec = placed.get().spec();
         long version = desiredState.view().configVersion().version();
         failures.values().removeIf(it -> it.resetAt().isBefore(now) || it.version() != version);

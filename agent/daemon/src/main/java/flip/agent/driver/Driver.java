@@ -407,6 +407,7 @@ final class Driver implements ResidentProgram {
                             job.system(),
                             job.datum(),
                             DriverMessage.shown(job.how()));
+            node.accept(new Event.Finished(job.system(), job.datum()));
             return true;
         }
         if (message instanceof DriverMessage.KernelLeaseFailed) {

@@ -226,6 +226,7 @@ class ReplayTest {
                 new Event.RunEnded(9, new RunOutcome.Cancelled(Duration.ofNanos(1))),
                 new Event.Lost("a system", "", Step.DRIVER, text),
                 new Event.Removed("a system", text),
+                new Event.Finished("a system", text),
                 new Event.LinksProbed(ImmutableList.of(new LinkProbe(
                         text, -1, ImmutableSortedSet.of("ip"), true, ImmutableSortedSet.of(new ServerId("a")), false))),
                 new Event.RouterQueried(text, Optional.of("fe80::1")),

@@ -1,8 +1,11 @@
 package flip.lab.e2e.jobs;
 
 import static flip.lab.e2e.jobs.UnitHosts.AGENT;
+import static flip.lab.e2e.jobs.UnitHosts.DRIVER;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import flip.lab.e2e.fixture.ClusterExtension;
 import flip.lab.e2e.fixture.ClusterKeys;
 import flip.lab.e2e.fixture.NeedsNamespaces;
 import flip.lab.e2e.fixture.SystemdHost;
@@ -75,5 +78,33 @@ class UnitTest {
         host.run("rm /usr/local/bin/systemctl");
         host.awaitSuccess("test -e /run/flip-units/worker@a.service.blocked");
         host.awaitSuccess("! flip status --json | grep unit_unsafe");
+    }
+
+    @Test
+    void afterAStallInAPauseOnlyTheUnitThatWasRunningIsStartedAgain() {
+        SystemdHost host = hosts.host("web1");
+        hosts.configure(
+                "'mature': 0, 'ping_timeout': '3 s'", "{'data': ['billing', 'mail'], 'unit': 'worker@.service'}");
+        host.run("systemctl start flip");
+        hosts.awaitOwner("billing", "web1");
+        hosts.awaitOwner("mail", "web1");
+        List<String> former = hosts.observer().workers("web1", "mail");
+        host.run("flip pause");
+
+        // The stall outlasts the lease, and keeps the driver from seeing the stop before then.
+        host.run("kill -STOP %s %s".formatted(AGENT, DRIVER));
+        host.run("systemctl stop worker@billing");
+        host.run("sleep 4; kill -CONT %s %s".formatted(DRIVER, AGENT));
+
+        await().atMost(ClusterExtension.TIMEOUT)
+                .untilAsserted(() -> assertThat(hosts.observer().workers("web1", "mail"))
+                        .isNotEmpty()
+                        .doesNotContainAnyElementsOf(former));
+        hosts.awaitOwner("mail", "web1");
+        host.awaitSuccess("flip status | grep 'billing .*flip is paused'");
+        assertThat(hosts.observer().running("billing")).isEmpty();
+
+        host.run("flip resume");
+        hosts.awaitOwner("billing", "web1");
     }
 }

@@ -196,9 +196,10 @@ public final class OrderCommands {
             description = {
                 "Puts the cluster into maintenance mode, in which nothing fails over.",
                 "Use it while you work by hand on the addresses or services that flip manages. Until `flip"
-                        + " resume`, flip runs no scripts for them and moves nothing, on any server.",
-                "A server that is stopped or loses its lease can still release its addresses, and no other"
-                        + " server takes them over until you resume."
+                        + " resume`, flip moves nothing and runs none of your `alive` scripts, on any server. Health checks go on.",
+                "A server that is stopped or loses its lease still releases what it holds, and runs `down` to do so."
+                        + " When its lease is back, it takes back its addresses, and the jobs and units that were"
+                        + " running. A system with your own `alive` waits until you resume."
             },
             footer = {"  flip pause --for 15m --reason 'new nginx'"})
     static final class Pause implements Callable<Integer> {

@@ -42,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Puts the findings of the core into words: a message, a remedy, and the fields that programs read. */
@@ -441,7 +442,11 @@ final class ProblemTexts {
                                         + " Check that " + owner + " reaches the other servers or the witness.");
             case PAUSED ->
                 ofDatum(finding, where + "flip is paused")
-                        .withRemedy("Run `flip resume`, because flip adds no address in maintenance mode.");
+                        .withRemedy(
+                                isSystem(finding, SystemSpec::hasOwnAlive)
+                                        ? "flip runs no `alive` script of yours in maintenance mode. If you have started the"
+                                                + " service by hand on another server, stop it there. Then run `flip resume`."
+                                        : "Run `flip resume`, because flip starts nothing in maintenance mode.");
             case RELEASE ->
                 ofDatum(finding, where + finding.others().get(0) + " has not released it")
                         .withRemedy(
@@ -543,8 +548,11 @@ final class ProblemTexts {
     }
 
     private boolean hasUnit(Finding finding) {
-        return agent.systems().stream()
-                .anyMatch(it -> it.name().equals(finding.system()) && it.unit().isPresent());
+        return isSystem(finding, it -> it.unit().isPresent());
+    }
+
+    private boolean isSystem(Finding finding, Predicate<SystemSpec> test) {
+        return agent.systems().stream().anyMatch(it -> it.name().equals(finding.system()) && test.test(it));
     }
 
     private Problem unreleased(Finding finding) {

@@ -629,6 +629,19 @@ class StatusReportBuilderTest {
     }
 
     @Test
+    void aServiceOfScriptsIsSaidToWaitForTheEndOfThePause() {
+        systems = StepsCommandsTest.WITH_STEPS.systems().values().asList();
+        outage = NodeStatus.Outage.CERTAIN;
+        here = new DatumStatus(HoldingState.DOWN, 0, Optional.empty(), false, ImmutableSortedMap.of());
+        orders = List.of(new Order(Order.Kind.PAUSE, "", "", "", new Order.Metadata("ann", 0, 0, "")));
+
+        Problem problem = report().problems().get(0);
+
+        assertThat(problem.message()).isEqualTo("ip/10.0.0.1 has no owner: flip is paused");
+        assertThat(problem.remedy()).contains("runs no `alive` script", "stop it there", "`flip resume`");
+    }
+
+    @Test
     void aMoveThatWaitsForAStepNamesItsServer() {
         failStep(HoldingState.RELEASING, HoldingState.DOWN);
         intended = ImmutableList.of(OTHER);

@@ -65,6 +65,9 @@ final class Unit {
     /** Whether the unit runs under a lease of this process. A copy that flip has only found does not. */
     private boolean isLeaseBound;
 
+    /** Whether the unit had processes when it was last known to work. A mount, for example, never has any. */
+    private boolean hadProcesses;
+
     private Moment killAt = Moment.FOREVER;
 
     /**
@@ -143,6 +146,11 @@ final class Unit {
         }
     }
 
+    /** Notes that the unit has been seen to work. */
+    void working() {
+        hadProcesses = cgroup != null && cgroup.isPopulated();
+    }
+
     /** Notes that the unit has stopped working. */
     void failed(String reason) {
         phase = Phase.FAILED;
@@ -168,6 +176,7 @@ final class Unit {
             if (aliveRequest != null) {
                 answerAlive(Job.unleasedAnswer(system));
             } else if (isWanted()) {
+                reportMissedEnd();
                 agent.send("released", system); // The `down` that follows waits for the stop.
             }
         }
@@ -193,6 +202,16 @@ final class Unit {
         return isLeaseBound && killAt.equals(Moment.FOREVER);
     }
 
+    /**
+     * Reports a unit that has ended since the last poll. The agent would otherwise take it for one that the end of the
+     * lease has stopped, and would start it again during a pause, although the operator has stopped it.
+     */
+    private void reportMissedEnd() {
+        if (isRunning() && hadProcesses && cgroup != null && !cgroup.isPopulated()) {
+            failed(spec.name() + " had no process left when the lease ended");
+        }
+    }
+
     private void advanceStart() {
         try {
             cgroup = start.join();
@@ -206,6 +225,7 @@ final class Unit {
             start = inBackground(() -> UnitStart.run(spec.name(), spec.restartTimeout()));
         } else {
             phase = Phase.RUNNING;
+            working();
             answerAlive("ok");
             var _ = inBackground(() -> mounts = new UnitInspector().ownMounts(spec.name()));
         }

@@ -165,7 +165,7 @@ final class Units {
         if (unit.isRunning()) {
             healthOf(unit.spec())
                     .observe(unit.spec(), seen.state(), seen.hasStopJob(), now)
-                    .ifPresent(unit::failed);
+                    .ifPresentOrElse(unit::failed, unit::working);
         }
     }
 
