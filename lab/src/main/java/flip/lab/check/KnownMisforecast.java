@@ -17,7 +17,8 @@ public enum KnownMisforecast {
      * One voter of a pair crashes during a pause, and the other one asks the witness only after the lease has ended,
      * because it is not the obvious one to serve. The forecast expects all holders to keep their data. But a system
      * with {@code "no_quorum_policy": "stop"} is released, and is not taken back during the pause if it needs a fence
-     * (I16), or if an order or a change of role has assigned it to the other server meanwhile.
+     * (I16) or the user's own {@code alive}, or if an order or a change of role has assigned it to the other server
+     * meanwhile.
      */
     LATE_CLAIM_IN_PAUSE,
 

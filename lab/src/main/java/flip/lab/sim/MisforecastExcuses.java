@@ -86,7 +86,10 @@ final class MisforecastExcuses {
         }
         // The plan of a system that follows a role changes even during a pause.
         boolean mayStayReleased = spec.policy() == SystemSpec.NoQuorumPolicy.STOP
-                && (spec.supervision().fence().isPresent() || hasOrderInPause || spec.followsRole());
+                && (spec.supervision().fence().isPresent()
+                        || spec.hasOwnAlive()
+                        || hasOrderInPause
+                        || spec.followsRole());
         return Optional.of(KnownMisforecast.LATE_CLAIM_IN_PAUSE)
                 .filter(_ -> mayStayReleased && isPaused() && mayClaimLate(survivor, hasStore));
     }
