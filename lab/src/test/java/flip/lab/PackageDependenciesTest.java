@@ -45,6 +45,7 @@ class PackageDependenciesTest {
             systems.forecast    -> membership.protocol membership.witness systems.catalog systems.placement systems.status
             systems.failover    -> membership.protocol membership systems.catalog systems.placement systems.reconciler systems
             systems.failover    -> systems.status
+            systems.scripts     -> membership.protocol systems.catalog systems.event
             """;
 
     /** Each may also use {@code os}, and {@code membership.protocol} for its {@code Moment}. */

@@ -31,6 +31,9 @@ final class Chaos {
     /** Most time by which the hosts of one switch differ in the change of their carrier. */
     private static final long CARRIER_SKEW_NANOS = 10_000_000;
 
+    /** An agent needs over 200 ms to notice that its helper hangs, so a much shorter guard cannot cover that fault. */
+    private static final Duration MIN_GUARD_FOR_HUNG_HELPER = Duration.ofMillis(375);
+
     private final Cluster cluster;
     private final Simulation simulation;
     private final RandomGenerator random;
@@ -203,6 +206,7 @@ final class Chaos {
                 host.failScriptHelper();
                 host.drivers().all().forEach(Driver::kill);
             }
+            case SCRIPT_HELPER -> failScriptHelper(host);
             case LEAVE -> leave(host);
             case PAUSE -> pause(host);
             case SUSPEND -> suspend(host);
@@ -454,6 +458,12 @@ final class Chaos {
         }
     }
 
+    private void failScriptHelper(SimHost host) {
+        boolean hangs = random.nextBoolean() && cluster.guard().compareTo(MIN_GUARD_FOR_HUNG_HELPER) >= 0;
+        host.makeHelpersPunctual();
+        host.failScriptHelper(hangs, spans(0, 3));
+    }
+
     private void pause(SimHost host) {
         if (host.isPaused() || !host.isRunning()) {
             return;
@@ -525,6 +535,9 @@ final class Chaos {
             host.health().recoverAll();
             host.fences().faults(0, 0);
             host.resume();
+            if (host.scriptHelper().filter(SimHelperProcess::hangs).isPresent()) {
+                host.failScriptHelper();
+            }
         }
     }
 

@@ -103,7 +103,12 @@ public enum Fault {
      * The systems have a role check, and a database is promoted or demoted for good, whatever the others are. A run has
      * this only on request.
      */
-    PROMOTION;
+    PROMOTION,
+    /**
+     * A script helper dies or hangs, and its agent goes on. Its successor is the first to notice the end of a lease. A
+     * run has this only on request.
+     */
+    SCRIPT_HELPER;
 
     /** Whether the fault is an event, and not a condition of the whole run. */
     public boolean isEvent() {

@@ -336,11 +336,6 @@ final class Scripts {
         holds.wipe(server);
     }
 
-    /** The script helper is gone, with the scripts that it ran. */
-    void killScripts() {
-        works.values().removeIf(it -> it.run.step() == Step.SCRIPTS);
-    }
-
     /** The agent is gone, with all runs but these. */
     void kill(Set<Long> survivors) {
         works.keySet().retainAll(survivors);

@@ -1,7 +1,9 @@
 package flip.lab.sim;
 
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedSet;
 import flip.lab.check.Checks;
+import flip.lab.check.DatumStep;
 import flip.lab.check.Hold;
 import flip.lab.check.Holds;
 import flip.lab.check.LeaseEnd;
@@ -13,6 +15,7 @@ import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.ServerId;
 import flip.systems.Node;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.Step;
 import flip.systems.election.NodeState;
 import flip.systems.event.Event;
 import flip.systems.event.Run;
@@ -25,6 +28,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /** Host of one server: clock, disk, scripts and drivers. The process of a node may run on it. */
 final class SimHost implements Disk.Owner, Driver.Agent {
@@ -53,7 +57,7 @@ final class SimHost implements Disk.Owner, Driver.Agent {
     private final ProcessClock time;
     private final Disk disk;
     private final Scripts scripts;
-    private final SimScriptHelper helper;
+    private final SimLauncher.Host processes;
     private final Drivers drivers;
     private final Holds holds;
     private final RandomGenerator random;
@@ -72,6 +76,12 @@ final class SimHost implements Disk.Owner, Driver.Agent {
     private final List<Listener> listeners = new ArrayList<>();
 
     private Optional<Core> core = Optional.empty();
+    private Optional<SimScriptSupervisor> supervisor = Optional.empty();
+
+    /** The last script helper that has outlived its agent. It may have ended since. */
+    private Optional<SimHelperProcess> orphan = Optional.empty();
+
+    private boolean isHelperPunctual;
     private String file;
 
     private boolean paused;
@@ -126,8 +136,7 @@ final class SimHost implements Disk.Owner, Driver.Agent {
                 simEnvironment::ownGuard,
                 this::scriptEnded,
                 this::announce);
-        helper = new SimScriptHelper(
-                simulation, scripts, this::deliver, step -> exemptions.begins(ReleaseBlocker.KILL, List.of(step)));
+        processes = new SimLauncher.Host(simulation, scripts, this::scriptBegins);
         drivers = new Drivers(id, simulation, simEnvironment, checks, holds, clock, scripts, this);
         connections = new SimConnections(this, simulation, checks, holds);
         scripts.setLingerListener(connections::lingers);
@@ -139,7 +148,7 @@ final class SimHost implements Disk.Owner, Driver.Agent {
                 stepObserver,
                 disk,
                 scripts,
-                helper,
+                () -> supervisor.orElseThrow(),
                 drivers,
                 () -> time.onHost(core.orElseThrow().leaseUntil()));
     }
@@ -163,10 +172,11 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         AddressBook book = new AddressBook(simEnvironment.reader(), file);
         simWorld.begin(book);
         time.begin();
+        supervisor = Optional.of(new SimScriptSupervisor(this, simulation, processes, simEnvironment::guard, orphan));
         core = Optional.of(simEnvironment.process(this, book, time.now(), chance));
         status().ifPresent(it -> book.installed(it.view()));
-        if (!helper.started().isEmpty()) {
-            takeIn(new Event.LeftRunning(helper.started()));
+        if (!processes.started.isEmpty()) {
+            takeIn(new Event.LeftRunning(ImmutableSortedSet.copyOf(processes.started)));
         }
         drivers.agentStarts();
         health.use(core.orElseThrow().plan());
@@ -182,9 +192,11 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         boots++;
         drivers.crash();
         clock.boot(simulation.nowNanos(), random);
+        scriptHelper().ifPresent(SimHelperProcess::hang);
+        orphan.ifPresent(SimHelperProcess::hang);
         stop();
-        helper.kill();
-        helper.forgetAll();
+        orphan = Optional.empty();
+        processes.started.clear();
         scripts.crash();
         leases.boot();
         listeners.forEach(it -> it.crashed(this));
@@ -195,22 +207,56 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         log("is killed");
         isShutDown &= !isRunning();
         disturb();
-        scripts.kill(helper.agentDies());
+        if (isRunning()) {
+            excuseUnguardedScripts(ReleaseBlocker.KILL);
+        }
+        scripts.kill(Stream.concat(scriptHelper().stream(), orphan.stream())
+                .flatMap(it -> it.runs().stream())
+                .map(Run::id)
+                .collect(ImmutableSet.toImmutableSet()));
         stop();
     }
 
     /**
-     * The script helper fails with its agent, which has just been killed or paused, so the host keeps what scripts
-     * hold.
+     * The script helper dies, or hangs until an agent kills it. A working agent has another one after this time.
+     * Beside an agent that has been killed or is paused, the host keeps what scripts hold.
      */
-    void failScriptHelper() {
-        if (core.isEmpty()) {
-            helper.kill();
-            scripts.killScripts();
+    void failScriptHelper(boolean hangs, long restartNanos) {
+        log(hangs ? "has a script helper that hangs" : "loses its script helper");
+        disturb();
+        if (supervisor.isEmpty()) {
+            orphan.ifPresent(hangs ? SimHelperProcess::hang : SimHelperProcess::kill);
             exemptions.beginsOfScripts(ReleaseBlocker.KILL);
-        } else if (paused) {
-            helper.cancelRelease();
+            return;
+        }
+        if (hangs) {
+            supervisor.get().hangHelper(restartNanos);
+        } else {
+            supervisor.get().killHelper(restartNanos);
+        }
+        if (paused) {
             exemptions.beginsOfScripts(ReleaseBlocker.AGENT);
+        }
+    }
+
+    /** The script helper dies, and a working agent replaces it at once. */
+    void failScriptHelper() {
+        failScriptHelper(false, 0);
+    }
+
+    /** The agent fails. That excuses only the scripts for which no helper can stand in, because one has failed. */
+    private void excuseUnguardedScripts(ReleaseBlocker why) {
+        if (scriptHelper().filter(SimHelperProcess::works).isPresent()) {
+            exemptions.begins(why, supervisor.orElseThrow().ownRuns().stream().map(DatumStep::of).toList());
+        } else if (orphan.filter(SimHelperProcess::works).isEmpty()) {
+            exemptions.beginsOfScripts(why);
+        }
+    }
+
+    private void orphanStepped(SimHelperProcess helper) {
+        supervisor.ifPresent(SimScriptSupervisor::formerHelperStepped);
+        if (supervisor.isEmpty() && !helper.works()) {
+            exemptions.begins(ReleaseBlocker.KILL, helper.items().names().stream().map(it -> new DatumStep(it, Step.SCRIPTS)).toList());
         }
     }
 
@@ -219,13 +265,15 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         if (core.isEmpty()) {
             log("is released by the service manager");
             holds.wipe(id);
-            helper.forgetAll();
+            processes.started.clear();
         }
     }
 
     private void stop() {
         life++;
         core = Optional.empty();
+        Optional<SimHelperProcess> left = supervisor.flatMap(SimScriptSupervisor::end);
+        supervisor = Optional.empty();
         simWorld.end();
         health.stop();
         fences.stop();
@@ -235,6 +283,10 @@ final class SimHost implements Disk.Owner, Driver.Agent {
             exemptions.ends(ReleaseBlocker.MACHINE);
             clock.doWhatWaits();
         }
+        left.ifPresent(it -> {
+            orphan = left;
+            it.agentGone(() -> orphanStepped(it));
+        });
         inbox.clear();
         stepObserver.forgets();
         tick.forget();
@@ -255,14 +307,15 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         paused = true;
         pausedAtNanos = simulation.nowNanos();
         disturb();
-        core.ifPresent(it -> helper.agentPauses(time.whenNanos(it.leaseUntil())));
+        if (counts && isRunning()) {
+            excuseUnguardedScripts(ReleaseBlocker.AGENT);
+        }
         drivers.agentPauses(counts);
     }
 
     /** The host falls asleep, with all that runs on it. */
     void sleep(Sleep kind, boolean counts) {
         pause(counts);
-        helper.cancelRelease();
         if (counts) {
             exemptions.begins(ReleaseBlocker.MACHINE);
         }
@@ -279,6 +332,9 @@ final class SimHost implements Disk.Owner, Driver.Agent {
             long nanos = clock.wake(simulation.nowNanos());
             slept = slept.plusNanos(nanos);
             time.slept(nanos, sleep);
+            if (sleep == Sleep.PAUSED) {
+                scriptHelper().ifPresent(it -> it.slept(Duration.ofNanos(nanos)));
+            }
             if (sleep == Sleep.PAUSED && nanos <= simEnvironment.guard().toNanos() / 2) {
                 briefSleeps.put(simulation.nowNanos(), Duration.ofNanos(nanos));
             }
@@ -286,7 +342,6 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         exemptions.ends(ReleaseBlocker.MACHINE);
         exemptions.ends(ReleaseBlocker.AGENT);
         clock.doWhatWaits();
-        helper.cancelRelease();
         drivers.agentResumes(); // What they say waits behind what they said before.
         paused = false;
         resumedAtNanos = simulation.nowNanos();
@@ -294,6 +349,7 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         disturb();
         List<Event> waited = inbox.taken();
         log("goes on, " + waited.size() + " events queued");
+        supervisor.ifPresent(SimScriptSupervisor::resume);
         int mine = life;
         if (random.nextBoolean()) {
             tickIfDue();
@@ -398,12 +454,14 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         List<Notice> notices = simWorld.takeNotices();
         if (core.isPresent()) {
             listeners.forEach(it -> it.noticed(this, notices));
+            supervisor.orElseThrow().renew(time.onHost(mine.leaseUntil()));
             drivers.stepped(event, time.onHost(mine.leaseUntil()));
             fences.stepped(mine);
             listeners.forEach(it -> it.stepped(this));
         }
         if (!mine.plan().view().configVersion().equals(planned)) {
             health.use(mine.plan());
+            supervisor.ifPresent(it -> it.use(mine.plan()));
             simEnvironment.revised(this);
         }
         simWorld.takeNewRevision().ifPresent(this::validateSoon);
@@ -424,9 +482,17 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         simulation.after(VALIDATION_NANOS, () -> deliver(new Event.Validated(revision, ImmutableSortedSet.of())));
     }
 
+    private void scriptBegins(Run run) {
+        if (stepObserver.isInStep()) {
+            stepObserver.begins(run);
+        } else {
+            begun(run);
+        }
+    }
+
     private void scriptEnded(Event event) {
         drivers.ended();
-        if (!(event instanceof Event.RunEnded end && helper.ended(end))) {
+        if (!(event instanceof Event.RunEnded end && processes.ended(end))) {
             deliver(event);
         }
     }
@@ -563,8 +629,19 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         return scripts;
     }
 
-    SimScriptHelper scriptHelper() {
-        return helper;
+    /** The script helper of the present agent. */
+    Optional<SimHelperProcess> scriptHelper() {
+        return supervisor.flatMap(SimScriptSupervisor::helper);
+    }
+
+    /** Lets the script helpers that start from now on notice the end of a lease before their agent does. */
+    void makeHelpersPunctual() {
+        isHelperPunctual = true;
+    }
+
+    /** Helpers are usually a little late, so that they do not hide an agent that fails to release its data. */
+    long helperLatenessNanos() {
+        return isHelperPunctual ? 0 : simEnvironment.guard().toNanos() / 100;
     }
 
     Drivers drivers() {

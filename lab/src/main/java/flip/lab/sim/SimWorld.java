@@ -35,7 +35,7 @@ final class SimWorld implements World {
     private final StepObserver stepObserver;
     private final Disk disk;
     private final Scripts scripts;
-    private final SimScriptHelper helper;
+    private final Supplier<SimScriptSupervisor> supervisor;
     private final Drivers drivers;
     private final Supplier<Moment> quorumLease;
 
@@ -62,7 +62,7 @@ final class SimWorld implements World {
             StepObserver stepObserver,
             Disk disk,
             Scripts scripts,
-            SimScriptHelper helper,
+            Supplier<SimScriptSupervisor> supervisor,
             Drivers drivers,
             Supplier<Moment> quorumLease) {
         this.id = id;
@@ -72,7 +72,7 @@ final class SimWorld implements World {
         this.stepObserver = stepObserver;
         this.disk = disk;
         this.scripts = scripts;
-        this.helper = helper;
+        this.supervisor = supervisor;
         this.drivers = drivers;
         this.quorumLease = quorumLease;
     }
@@ -167,16 +167,17 @@ final class SimWorld implements World {
     public void run(Run run) {
         simulation.trace().log(simulation.nowNanos(), id, () -> "runs " + run.verb() + " " + DatumStep.of(run));
         stepObserver.requests(run);
-        if (run.resourceAgent() instanceof ResourceAgent.Driver driver
-                ? drivers.run(run, driver, quorumLease.get())
-                : helper.run(run)) {
+        if (!(run.resourceAgent() instanceof ResourceAgent.Driver driver)) {
+            supervisor.get().renew(quorumLease.get());
+            supervisor.get().run(run);
+        } else if (drivers.run(run, driver, quorumLease.get())) {
             stepObserver.begins(run);
         }
     }
 
     @Override
     public void cancel(long run, Duration grace) {
-        if (!drivers.cancel(run)) {
+        if (!drivers.cancel(run) && !supervisor.get().cancel(run, grace)) {
             scripts.cancel(run);
         }
     }
@@ -216,7 +217,7 @@ final class SimWorld implements World {
 
     @Override
     public void forgetStarted(DatumName name) {
-        helper.forget(name);
+        supervisor.get().forget(name);
     }
 
     @Override

@@ -32,6 +32,7 @@ final class StepObserver {
     private final Set<DatumStep> acquired = new TreeSet<>();
 
     private boolean installed;
+    private boolean isInStep;
 
     StepObserver(ServerId id, Checks checks, Holds holds) {
         this.id = id;
@@ -67,13 +68,20 @@ final class StepObserver {
         if (event instanceof Event.RunEnded end) {
             checks.runEnded(id, end);
         }
+        isInStep = true;
         try {
             step.run();
         } catch (AssertionError broken) {
             Violation violation = new Violation("core", id + " on " + event + ": " + broken);
             violation.initCause(broken);
             throw violation;
+        } finally {
+            isInStep = false;
         }
+    }
+
+    boolean isInStep() {
+        return isInStep;
     }
 
     /** A run begins, for a node with that status. */

@@ -265,6 +265,9 @@ public record Swarm(
             faults.add(Fault.PROMOTION);
             stepped = SimConfigs.withRoles(stepped);
         }
+        if (required.contains(Fault.SCRIPT_HELPER)) {
+            faults.add(Fault.SCRIPT_HELPER);
+        }
         return new Scenario(stepped.witnessedBy(witness), Sets.immutableEnumSet(faults), pace, spans, early, rounds);
     }
 

@@ -86,7 +86,7 @@ class InvariantExemptionsTest {
     void aPausedAgentIsExcusedOnlyIfItsHelperHasFailedToo(boolean hasFailed) {
         SimFixture stage = SimFixture.with(SimFixture.simConfig(3, 1, TIMING, "x"));
         stage.host("a").pause(true);
-        stage.host("a").scriptHelper().cancelRelease();
+        stage.host("a").scriptHelper().orElseThrow().hang();
         if (hasFailed) {
             stage.host("a").failScriptHelper();
         }
@@ -166,7 +166,7 @@ class InvariantExemptionsTest {
                 owner.deliver(new Event.Lost("lock", "x", Step.DRIVER, "somebody took it"));
                 stage.until(() -> owner.scripts().isFailing(X));
                 owner.pause(false); // That is no excuse.
-                owner.scriptHelper().cancelRelease();
+                owner.scriptHelper().orElseThrow().hang();
             }
             stage.part("a", "bc", true);
             stage.run(10_000);

@@ -28,6 +28,8 @@ class SeedsTest {
     private static final String LINGERING_OPTIONS = " --servers 3 --always LINGER,ORDERS --no-elections";
     private static final Swarm GUARDED = Swarm.ALL.sizes(3).always(Fault.GUARD, Fault.ISOLATION);
     private static final String GUARDED_OPTIONS = " --servers 3 --always GUARD,ISOLATION --no-elections";
+    private static final Swarm HELPERS = Swarm.ALL.sizes(3).always(Fault.SCRIPT_HELPER, Fault.ISOLATION);
+    private static final String HELPERS_OPTIONS = " --servers 3 --always SCRIPT_HELPER,ISOLATION --no-elections";
     private static final int SHORT_RUN_SECONDS = 500;
     private static final int FIXED_SEEDS = 20;
     private static final int FRESH_SEEDS = 700;
@@ -152,6 +154,22 @@ class SeedsTest {
         assertNoViolation(runFresh(GUARDED, FRESH_PAIRS / 2), GUARDED_OPTIONS);
     }
 
+    @Test
+    @Tag("slow")
+    void fixedSeedsWithFailingScriptHelpersViolateNoInvariant() {
+        List<Report> reports = run(HELPERS, LongStream.of(1, 2));
+
+        assertNoViolation(reports, HELPERS_OPTIONS);
+        assertThat(reports).anyMatch(it -> it.counts().containsKey(Fault.SCRIPT_HELPER));
+    }
+
+    @Test
+    @Tag("long")
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
+    void freshSeedsWithFailingScriptHelpersViolateNoInvariant() {
+        assertNoViolation(runFresh(HELPERS, FRESH_PAIRS / 4), HELPERS_OPTIONS);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"", " --witness store", " --witness gateway"})
     @Tag("extras")
@@ -239,10 +257,16 @@ class SeedsTest {
                 .as("voters")
                 .contains(3, 4, 5, 7);
         assertThat(reports).extracting(Report::nonVoters).contains(0, 1, 2);
-        // Only pairs have a witness and dead ports: see SimWitnessTest and SimDeadPortTest. Lingering and guards have
+        // Only pairs have a witness and dead ports: see SimWitnessTest and SimDeadPortTest. Lingering, guards and
+        // helpers have
         // families of their own.
-        assertThat(EnumSet.complementOf(
-                        EnumSet.of(Fault.WITNESS, Fault.DEAD_PORT, Fault.LINGER, Fault.GUARD, Fault.PROMOTION)))
+        assertThat(EnumSet.complementOf(EnumSet.of(
+                        Fault.WITNESS,
+                        Fault.DEAD_PORT,
+                        Fault.LINGER,
+                        Fault.GUARD,
+                        Fault.PROMOTION,
+                        Fault.SCRIPT_HELPER)))
                 .allSatisfy(fault -> assertThat(reports)
                         .as("%s happens", fault)
                         .anyMatch(it -> it.counts().containsKey(fault)));

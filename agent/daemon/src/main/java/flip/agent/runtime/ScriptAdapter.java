@@ -3,7 +3,6 @@ package flip.agent.runtime;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Maps;
-import flip.agent.helper.scripts.ItemRequest;
 import flip.agent.helper.scripts.ScriptSupervisor;
 import flip.agent.script.ScriptResolver.Found;
 import flip.agent.script.ScriptRun;
@@ -20,6 +19,7 @@ import flip.systems.event.Run;
 import flip.systems.event.RunOutcome;
 import flip.systems.reconciler.ReleaseReason;
 import flip.systems.reconciler.ScriptEnvironment;
+import flip.systems.scripts.ItemRequest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -80,7 +80,7 @@ public final class ScriptAdapter {
         }
         log.debug("{} {}: {} starts ({})", run.system(), run.datum(), run.script(), run.verb());
         boolean isAlive = run.verb() == Verb.ALIVE;
-        scripts.run(new ItemRequest(
+        scripts.run(new ItemRequest<>(
                 new DatumName(run.system(), run.datum()),
                 scriptRun(run, run.verb(), run.environment(), isAlive ? leaseLeft : ScriptRun.NO_LEASE),
                 isAlive ? Optional.of(downAfter(run)) : Optional.empty(),

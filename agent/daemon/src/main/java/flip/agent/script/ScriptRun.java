@@ -2,6 +2,7 @@ package flip.agent.script;
 
 import flip.systems.catalog.RunAs;
 import flip.systems.reconciler.ScriptEnvironment;
+import flip.systems.scripts.Script;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -34,7 +35,8 @@ public record ScriptRun(
         boolean releases,
         Supplier<Duration> leaseLeft,
         Optional<RunAs> user,
-        String input) {
+        String input)
+        implements Script<ScriptRun> {
     /** Lease of a run that needs none. */
     public static final Supplier<Duration> NO_LEASE = () -> Duration.ofNanos(Long.MAX_VALUE);
 
@@ -71,6 +73,11 @@ public record ScriptRun(
             boolean releases,
             Supplier<Duration> leaseLeft) {
         this(id, script, arguments, environment, workingDirectory, timeLimit, releases, leaseLeft, Optional.empty());
+    }
+
+    @Override
+    public ScriptRun withId(long otherId) {
+        return with(otherId, leaseLeft);
     }
 
     /** Returns this run with another id and lease. */

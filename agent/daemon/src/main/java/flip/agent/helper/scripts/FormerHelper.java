@@ -8,6 +8,7 @@ import flip.agent.os.Threads;
 import flip.agent.process.ProcessTree;
 import flip.systems.catalog.DatumName;
 import flip.systems.event.RunOutcome;
+import flip.systems.scripts.ScriptRouter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,7 +42,7 @@ public final class FormerHelper {
     private final CompletableFuture<Set<DatumName>> items = new CompletableFuture<>();
     private final CompletableFuture<Map<DatumName, RunOutcome>> outcomes = new CompletableFuture<>();
 
-    /** The items for which {@link #takeLateSuccess} has been called. */
+    /** The items for which {@link #lateSuccess} has been called. */
     private final Set<DatumName> taken = ConcurrentHashMap.newKeySet();
 
     private final boolean wasRunning;
@@ -73,9 +75,29 @@ public final class FormerHelper {
      * agent may have seen the item as still running, and would block its takeover if a second {@code down} failed
      * because there is nothing left to stop.
      */
-    Optional<RunOutcome> takeLateSuccess(DatumName item) {
+    private Optional<RunOutcome> lateSuccess(DatumName item) {
         return Optional.ofNullable(outcomes.getNow(Map.of()).get(item))
                 .filter(it -> wasRunning && it instanceof RunOutcome.Succeeded && taken.add(item));
+    }
+
+    /** Returns this helper as a router sees it, whose callbacks run on this executor. */
+    ScriptRouter.FormerItems asSeenUnder(Executor guarded) {
+        return new ScriptRouter.FormerItems() {
+            @Override
+            public boolean awaitIfBusy(DatumName item, Runnable done) {
+                CompletableFuture<?> free = whenDoneWith(item);
+                if (free.isDone()) {
+                    return false;
+                }
+                Threads.reportIfFails(free.thenRunAsync(done, guarded));
+                return true;
+            }
+
+            @Override
+            public Optional<RunOutcome> takeLateSuccess(DatumName item) {
+                return lateSuccess(item);
+            }
+        };
     }
 
     /** Completes when the helper has ended. */

@@ -1,7 +1,9 @@
 package flip.agent.helper.scripts;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
 
+import flip.agent.config.guarantees.Guarantees;
 import flip.agent.config.value.LogSettings;
 import flip.agent.helper.io.LineChannel;
 import flip.agent.kernel.ErrnoException;
@@ -10,11 +12,16 @@ import flip.agent.kernel.UnixDatagramSocket;
 import flip.agent.os.Threads;
 import flip.agent.script.ItemRunner;
 import flip.agent.script.ScriptResolver;
+import flip.agent.script.ScriptRun;
 import flip.agent.script.ScriptRunner;
 import flip.agent.script.StartedScripts;
 import flip.membership.protocol.Moment;
+import flip.systems.scripts.HeldItems;
+import flip.systems.scripts.ItemOrder;
+import flip.systems.scripts.ItemReport;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -22,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * The main thread of the script helper. It passes the agent's requests and the ends of runs to the {@link HeldItems},
@@ -34,12 +42,20 @@ final class HelperLoop {
     /** Begins a warning of the facility "daemon" in syslog(3). */
     private static final String SYSLOG_HEADER = "<28>flip: ";
 
+    /** Time that an attempt may need beyond its limit, to kill first an {@code alive} and then the {@code down}. */
+    private static final Duration KILL_TIME = Duration.ofSeconds(8);
+
     private final Kernel kernel;
     private final LineChannel agent;
     private final Kernel.Pipe wakeUp;
 
     /** What the threads of the runs have to report. The limits on the output of a run bound it. */
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+
+    /** The threads of the runs read this right before they start an {@code alive}. */
+    private volatile SharedLease lease = SharedLease.none();
+
+    private volatile boolean isAgentGone;
 
     HelperLoop(Kernel kernel, LineChannel agent) throws ErrnoException {
         this.kernel = kernel;
@@ -64,35 +80,62 @@ final class HelperLoop {
         try (ScriptRunner runner = ScriptRunner.withMarks(folders, setup.markPrefix())) {
             runner.warmUp();
             ItemRunner itemRunner = new ItemRunner(runner, StartedScripts.in(setup.dataDir()));
-            HeldItems items = new HeldItems(new HeldItem.Context(itemRunner, this::execute, this::report));
-            first.forEach(line -> items.handle(HelperRequest.of(line)));
+            HeldItems<ScriptRun> items = new HeldItems<>(new HeldItems.Context<>(
+                    new ItemLauncher(itemRunner, this::execute, this::execute),
+                    () -> new Moment(System.nanoTime()),
+                    this::leaseLeft,
+                    this::report));
+            first.forEach(line -> handle(items, HelperRequest.of(line)));
             serve(items);
             makeLastAttempt(items, setup);
         }
     }
 
-    private void serve(HeldItems items) throws ErrnoException {
+    private void serve(HeldItems<ScriptRun> items) throws ErrnoException {
         while (!agent.isClosed()) {
             awaitWork(items);
             // After a stall of this process, renewals wait in the pipe. So the lease counts as over only if it already
             // was before they were read, and still is afterwards.
             boolean wasOver = items.isLeaseOver();
-            agent.receive().forEach(line -> items.handle(HelperRequest.of(line)));
+            agent.receive().forEach(line -> handle(items, HelperRequest.of(line)));
             if (wasOver && items.isLeaseOver()) {
                 items.release();
             }
         }
     }
 
-    private void makeLastAttempt(HeldItems items, HelperRequest.Setup setup) throws ErrnoException {
+    private void handle(HeldItems<ScriptRun> items, HelperRequest request) {
+        switch (request) {
+            case HelperRequest.Setup _, HelperRequest.Ping _ -> send(new HelperReport.Ready());
+            case HelperRequest.Renew renew -> {
+                lease = renew.lease();
+                items.renewed(renew.grace());
+            }
+            case HelperRequest.OfItem(ItemOrder.Start<ScriptRun>(var item, var run))
+            when !run.releases() -> items.handle(new ItemOrder.Start<>(item, run.with(run.id(), this::aliveLeft)));
+            case HelperRequest.OfItem(var order) -> items.handle(order);
+        }
+    }
+
+    private Duration leaseLeft() {
+        return lease.left();
+    }
+
+    /** An {@code alive} that is still on its way must not start once the agent is gone. */
+    private Duration aliveLeft() {
+        return isAgentGone ? Duration.ZERO : lease.left();
+    }
+
+    private void makeLastAttempt(HeldItems<ScriptRun> items, HelperRequest.Setup setup) throws ErrnoException {
+        isAgentGone = true;
         items.agentGone();
         if (items.names().isEmpty()) {
             return;
         }
         LastAttempt begun = new LastAttempt(
                 ProcessHandle.current().pid(),
-                items.attemptLimit(),
-                items.marks(setup.markPrefix()),
+                attemptLimit(items),
+                marks(items, setup.markPrefix()),
                 items.names(),
                 Map.of());
         CompletableFuture<?> noted = Threads.supplyAsync(() -> write(begun, setup.dataDir()));
@@ -123,7 +166,19 @@ final class HelperLoop {
         }
     }
 
-    private void awaitWork(HeldItems items) throws ErrnoException {
+    /** Returns the longest time that one {@code down} of every item can take. */
+    private static Duration attemptLimit(HeldItems<ScriptRun> items) {
+        int rounds = Math.ceilDiv(items.names().size(), Guarantees.MAX_PARALLEL_RELEASES);
+        return items.longestDown().plus(KILL_TIME).multipliedBy(rounds);
+    }
+
+    /** Returns a regular expression for the marks of the helper's runs, and of the daemons that it is to stop. */
+    private static String marks(HeldItems<ScriptRun> items, String ownPrefix) {
+        return Stream.concat(Stream.of(ownPrefix + "-.*"), items.agentMarks().stream())
+                .collect(joining("|"));
+    }
+
+    private void awaitWork(HeldItems<ScriptRun> items) throws ErrnoException {
         Moment deadline = items.nextCheck().map(kernel.now()::plus).orElse(Moment.FOREVER);
         List<Integer> others = List.of(wakeUp.readEnd());
         Set<Integer> ready =
@@ -147,15 +202,23 @@ final class HelperLoop {
     }
 
     /** An agent that leaves too much unread counts as gone, so output is dropped while it does not read. */
-    private void report(HelperReport report) {
-        if (agent.isClosed() || (report instanceof HelperReport.Said && agent.isCongested())) {
+    private void report(ItemReport report) {
+        if (report instanceof ItemReport.Said && agent.isCongested()) {
             return;
         }
-        agent.send(report.line());
-        if (report instanceof HelperReport.Stopping || (report instanceof HelperReport.Said && agent.isCongested())) {
+        send(new HelperReport.OfItem(report));
+        if (!agent.isClosed()
+                && (report instanceof ItemReport.Stopping
+                        || (report instanceof ItemReport.Said && agent.isCongested()))) {
             // The agent must learn of a release even if this process dies during it, and only output that the pipe
             // really does not take may be dropped.
             agent.flush();
+        }
+    }
+
+    private void send(HelperReport report) {
+        if (!agent.isClosed()) {
+            agent.send(report.line());
         }
     }
 }

@@ -4,9 +4,14 @@ import flip.agent.api.EventCode;
 import flip.agent.driver.DriverMessage;
 import flip.agent.driver.DriverProcess;
 import flip.agent.driver.ResidentProgram;
+import flip.agent.os.Threads;
 import flip.agent.script.ItemRunner;
 import flip.agent.script.ScriptRun;
 import flip.agent.telemetry.Events;
+import flip.membership.protocol.Moment;
+import flip.systems.scripts.HelperWatchdog;
+import flip.systems.scripts.ItemOrder;
+import flip.systems.scripts.ScriptRouter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,36 +20,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * The agent's connection to its script helper: it passes on the lease, and decides when the helper counts as hung.
- *
- * <p>Killing a helper also kills the scripts that it is running, so it gets as much time as is safe. Only a release
- * that waits for it without a lease is urgent. Otherwise it may be silent for some seconds, and for as long as a script
- * that it has started is within its time limit.
+ * The agent's connection to its script helper: it passes on the lease and the orders, and kills a helper that hangs.
  */
 final class HelperProgram implements ResidentProgram {
-    /** Longest silence while a release waits for the helper, and other servers are about to take over (I3). */
-    private static final Duration URGENT_TIMEOUT = Duration.ofMillis(200);
-
-    /**
-     * More time for each item once the helper has begun to release. The forks of a thousand scripts can starve its main
-     * thread, and the agent would have to begin them all again.
-     */
-    private static final Duration TIMEOUT_PER_ITEM = Duration.ofMillis(10);
-
-    private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(3);
-
-    /** Longest silence of a new helper, which starts its first process before it answers. */
-    private static final Duration SETUP_TIMEOUT = Duration.ofSeconds(20);
-
-    private static final Duration PING_PERIOD = Duration.ofSeconds(1);
-    private static final Duration IDLE_PING_PERIOD = Duration.ofSeconds(5);
     private static final Duration NOTHING_DUE = Duration.ofHours(1);
 
     private final HelperRequest.Setup setup;
     private final FormerHelper former;
     private final Executor background;
-    private final ScriptRouter router;
-    private final Silence silence = new Silence();
+    private final Executor guarded;
+    private final ScriptRouter<ScriptRun> router;
+    private final HelperWatchdog watchdog;
     private final List<Directive> directives = new ArrayList<>();
 
     /** The process that has said hello, until it has failed. */
@@ -53,10 +39,6 @@ final class HelperProgram implements ResidentProgram {
     private HelperRequest.Renew renewal = new HelperRequest.Renew(SharedLease.none(), Duration.ZERO);
     private boolean isRenewalSent;
     private boolean isWanted;
-    private boolean isReady;
-
-    /** Whether the helper has started a script since the lease has ended. */
-    private boolean isReleasing;
 
     /** Whether the agent is killing the process, whose end is then no news. */
     private boolean isKilling;
@@ -78,15 +60,22 @@ final class HelperProgram implements ResidentProgram {
         this.setup = setup;
         this.former = former;
         this.background = background;
-        router = new ScriptRouter(runner, former, guarded, this::request);
+        this.guarded = guarded;
+        router = new ScriptRouter<>(
+                new ItemLauncher(runner, Runnable::run, guarded),
+                former.asSeenUnder(guarded),
+                () -> new Moment(System.nanoTime()),
+                this::order,
+                (item, script, line) -> Events.scriptSaid(item.system(), item.datum(), script, line));
+        watchdog = new HelperWatchdog(router);
     }
 
-    ScriptRouter router() {
+    ScriptRouter<ScriptRun> router() {
         return router;
     }
 
     boolean isReady() {
-        return isReady;
+        return router.isHelperReady();
     }
 
     void setWanted(boolean wanted) {
@@ -100,8 +89,8 @@ final class HelperProgram implements ResidentProgram {
     void renew(HelperRequest.Renew next) {
         renewal = next;
         isRenewalSent = false;
-        isReleasing &= next.lease().isOver();
-        if (isReady && router.hasItemsWithHelper()) {
+        watchdog.renewed(next.lease().isOver());
+        if (isReady() && router.hasItemsWithHelper()) {
             sendRenewal();
         }
     }
@@ -113,10 +102,10 @@ final class HelperProgram implements ResidentProgram {
         }
     }
 
-    private void request(HelperRequest request) {
+    private void order(ItemOrder<ScriptRun> order) {
         sendRenewal();
-        send(request);
-        silence.pingSoon(System.nanoTime());
+        send(new HelperRequest.OfItem(order));
+        watchdog.ordered(new Moment(System.nanoTime()));
     }
 
     private void send(HelperRequest request) {
@@ -125,7 +114,7 @@ final class HelperProgram implements ResidentProgram {
 
     /** Returns why there has been no helper for this long, although one is wanted. */
     Optional<String> whyAwayFor(Duration time) {
-        return isWanted && !isReady && System.nanoTime() - awayNanos >= time.toNanos()
+        return isWanted && !isReady() && System.nanoTime() - awayNanos >= time.toNanos()
                 ? Optional.of(trouble.isEmpty() ? "the helper of the former agent is still running down" : trouble)
                 : Optional.empty();
     }
@@ -147,7 +136,7 @@ final class HelperProgram implements ResidentProgram {
     public void onHello(String words, long nowNanos) {
         isRenewalSent = false;
         send(setup);
-        silence.end(PING_PERIOD, nowNanos);
+        watchdog.greeted(new Moment(nowNanos));
     }
 
     @Override
@@ -157,24 +146,15 @@ final class HelperProgram implements ResidentProgram {
         if (report.isEmpty()) {
             return false;
         }
-        if (report.get() instanceof HelperReport.OfItem ofItem) {
-            isReleasing |= (ofItem instanceof HelperReport.Stopping || ofItem instanceof HelperReport.Launched)
-                    && renewal.lease().isOver();
-            router.handle(ofItem, nowNanos);
-        } else if (!isReady && process.isPresent()) {
-            isReady = true;
+        if (report.get() instanceof HelperReport.OfItem(var ofItem)) {
+            watchdog.reported(ofItem, renewal.lease().isOver());
+            router.handle(ofItem);
+        } else if (!isReady() && process.isPresent()) {
             directives.add(new Directive.Ready());
             router.helperReady();
         }
-        silence.end(pingPause(), nowNanos);
+        watchdog.heard(new Moment(nowNanos));
         return true;
-    }
-
-    private Duration pingPause() {
-        if (router.isWaitingForHelper()) {
-            return Silence.POLL;
-        }
-        return router.hasItemsWithHelper() ? PING_PERIOD : IDLE_PING_PERIOD;
     }
 
     @Override
@@ -182,10 +162,11 @@ final class HelperProgram implements ResidentProgram {
         if (!problem.isEmpty()) {
             trouble = problem;
         }
-        if (process.isPresent() && silence.poll(nowNanos)) {
+        if (process.isPresent() && watchdog.poll(new Moment(nowNanos))) {
             send(new HelperRequest.Ping());
         }
-        if (process.isPresent() && isHung(nowNanos)) {
+        if (process.isPresent()
+                && watchdog.isHung(new Moment(nowNanos), renewal.lease().isOver())) {
             // The supervisor would first close the helper's input, at which a helper that wakes releases everything.
             fail(ScriptSupervisor.TITLE + " does not answer, so flip kills it");
             isKilling = true;
@@ -195,20 +176,9 @@ final class HelperProgram implements ResidentProgram {
         return due;
     }
 
-    private boolean isHung(long nowNanos) {
-        if (!isReady) {
-            return silence.hasLasted(SETUP_TIMEOUT);
-        }
-        if (router.isWaitingForHelper() && renewal.lease().isOver()) {
-            int items = isReleasing ? router.itemsWithHelper() : 0;
-            return silence.hasLasted(URGENT_TIMEOUT.plus(TIMEOUT_PER_ITEM.multipliedBy(items)));
-        }
-        return silence.hasLasted(SILENCE_TIMEOUT) && !router.isHelperRunningInTime(nowNanos);
-    }
-
     @Override
     public long dueNanos() {
-        return process.isPresent() ? silence.nextPollNanos() : System.nanoTime() + NOTHING_DUE.toNanos();
+        return process.isPresent() ? watchdog.nextPoll().nanos() : System.nanoTime() + NOTHING_DUE.toNanos();
     }
 
     @Override
@@ -226,17 +196,18 @@ final class HelperProgram implements ResidentProgram {
                     .with("driver", ScriptSupervisor.NAME)
                     .publish("{}", reason);
         }
-        if (isReady) {
+        if (isReady()) {
             awayNanos = System.nanoTime();
         }
         // A helper that is no longer needed ends by itself, and cleans up.
         Optional<DriverProcess> failed = process.filter(_ -> isWanted || hasItems);
-        isReady = false;
-        isReleasing = false;
         trouble = reason;
         process = Optional.empty();
         directives.clear();
-        router.helperFailed(reason, runs -> kill(failed, runs));
+        router.helperFailed(
+                reason,
+                (runs, gone) ->
+                        Threads.reportIfFails(kill(failed, runs).whenCompleteAsync((_, _) -> gone.run(), guarded)));
     }
 
     private CompletableFuture<?> kill(Optional<DriverProcess> helper, List<ScriptRun> runs) {

@@ -11,11 +11,13 @@ import flip.agent.os.Threads;
 import flip.agent.script.ItemRunner;
 import flip.agent.script.ProcessThreads;
 import flip.agent.script.ScriptResolver;
+import flip.agent.script.ScriptRun;
 import flip.agent.script.ScriptRunner;
 import flip.agent.script.StartedScripts;
 import flip.agent.telemetry.Events;
 import flip.systems.catalog.DatumName;
 import flip.systems.diagnosis.ProblemCode;
+import flip.systems.scripts.ItemRequest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -102,7 +104,7 @@ public final class ScriptSupervisor implements AutoCloseable {
         supervisor.update(program -> program.renew(renewal));
     }
 
-    public void run(ItemRequest request) {
+    public void run(ItemRequest<ScriptRun> request) {
         supervisor.update(program -> program.router().run(request));
     }
 

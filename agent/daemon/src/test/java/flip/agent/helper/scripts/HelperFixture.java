@@ -14,6 +14,7 @@ import flip.agent.script.ScriptRun;
 import flip.agent.script.ScriptRunner;
 import flip.systems.catalog.DatumName;
 import flip.systems.event.RunOutcome;
+import flip.systems.scripts.ItemRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -145,7 +146,7 @@ final class HelperFixture implements AutoCloseable {
 
     private CompletableFuture<RunOutcome> request(DatumName item, ScriptRun run, Optional<ScriptRun> down) {
         CompletableFuture<RunOutcome> outcome = new CompletableFuture<>();
-        scripts.run(new ItemRequest(item, run, down, true, outcome::complete, losses::add));
+        scripts.run(new ItemRequest<>(item, run, down, true, outcome::complete, losses::add));
         return outcome.orTimeout(BOUND.toSeconds(), TimeUnit.SECONDS);
     }
 

@@ -1,15 +1,12 @@
-package flip.agent.helper.scripts;
+package flip.systems.scripts;
 
-import flip.agent.script.ItemRunner;
-import flip.agent.script.ScriptRun;
+import flip.membership.protocol.Moment;
 import flip.systems.catalog.Backoff;
 import flip.systems.catalog.DatumName;
 import flip.systems.event.RunOutcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,25 +15,16 @@ import org.jspecify.annotations.Nullable;
  * <p>When the lease ends, the helper starts {@code down} by itself, and a working agent asks for it in the same moment.
  * The two become one run, because many {@code down} scripts fail when there is nothing left to stop: the request joins
  * the run that is under way, or gets the success of the one that has ended.
- *
- * <p>Use this class only on the helper's main thread.
  */
-final class HeldItem {
+final class HeldItem<S extends Script<S>> {
     /** A working agent retries a failed {@code down} itself, and must come first because it needs the outcome. */
     private static final Duration AGENT_HEAD_START = Duration.ofSeconds(1);
 
     private static final String LEASE_ENDED = "it was ended early, because the lease is over";
 
-    /**
-     * What all items share.
-     *
-     * @param loop runs a task on the main thread
-     */
-    record Context(ItemRunner runner, Executor loop, Consumer<HelperReport> agent) {}
-
     /** A run that has not ended. */
-    private static final class Attempt {
-        final ScriptRun run;
+    private static final class Attempt<S> {
+        final S run;
 
         /** Whether the agent waits for the outcome. */
         boolean isRequested;
@@ -46,21 +34,21 @@ final class HeldItem {
         /** Whether the lease has ended during this run. */
         boolean isCutOff;
 
-        Attempt(ScriptRun run, boolean isRequested) {
+        Attempt(S run, boolean isRequested) {
             this.run = run;
             this.isRequested = isRequested;
         }
     }
 
-    private final Context context;
+    private final HeldItems.Context<S> context;
     private final long id;
     private final DatumName name;
     private final List<String> agentMarks;
-    private ScriptRun down;
-    private @Nullable Attempt current;
+    private S down;
+    private @Nullable Attempt<S> current;
 
     /** A request that waits for the current run. */
-    private @Nullable ScriptRun next;
+    private @Nullable S next;
 
     /** Whether the item may be running. */
     private boolean isStarted;
@@ -69,12 +57,12 @@ final class HeldItem {
     private Optional<RunOutcome> lastDown = Optional.empty();
 
     private int failures;
-    private long retryNanos = System.nanoTime();
+    private Moment retryAt = Moment.NEVER;
     private boolean isAgentGone;
     private boolean hasMadeLastAttempt;
     private boolean isDropped;
 
-    HeldItem(Context context, HelperRequest.Hold hold) {
+    HeldItem(HeldItems.Context<S> context, ItemOrder.Hold<S> hold) {
         this.context = context;
         id = hold.down().id();
         name = hold.name();
@@ -100,19 +88,19 @@ final class HeldItem {
     }
 
     /** Takes the {@code down} that belongs to another {@code alive}. */
-    void replaceDown(ScriptRun other) {
+    void replaceDown(S other) {
         down = other;
     }
 
     /** Takes the agent's request for a run. */
-    void request(ScriptRun run) {
+    void request(S run) {
         if (run.releases() && current != null && current.run.releases()) {
             current.isRequested = true;
             if (current.isLaunched) {
-                context.agent().accept(new HelperReport.Launched(id));
+                context.agent().accept(new ItemReport.Launched(id));
             }
         } else if (run.releases() && current == null && lastDown.orElse(null) instanceof RunOutcome.Succeeded success) {
-            context.agent().accept(new HelperReport.Ended(id, success));
+            context.agent().accept(new ItemReport.Ended(id, success));
         } else if (current == null) {
             begin(run, true);
         } else {
@@ -124,9 +112,9 @@ final class HeldItem {
     void cancel(Duration grace) {
         if (next != null) {
             next = null;
-            context.agent().accept(new HelperReport.Ended(id, new RunOutcome.Cancelled(Duration.ZERO)));
+            context.agent().accept(new ItemReport.Ended(id, new RunOutcome.Cancelled(Duration.ZERO)));
         } else if (current != null && current.isRequested) {
-            context.runner().cancel(current.run.id(), grace);
+            context.launcher().cancel(current.run.id(), grace);
         }
     }
 
@@ -134,7 +122,7 @@ final class HeldItem {
     void drop() {
         isDropped = true;
         if (current == null) {
-            context.agent().accept(new HelperReport.Dropped(id));
+            context.agent().accept(new ItemReport.Dropped(id));
         }
     }
 
@@ -142,7 +130,7 @@ final class HeldItem {
     void agentGone() {
         isAgentGone = true;
         next = null;
-        retryNanos = System.nanoTime();
+        retryAt = Moment.NEVER;
     }
 
     /** Returns whether the helper may exit, as far as this item is concerned. */
@@ -158,44 +146,42 @@ final class HeldItem {
         if (current != null) {
             if (!current.run.releases() && !current.isCutOff) {
                 current.isCutOff = true;
-                context.runner().cancel(current.run.id(), grace);
+                context.launcher().cancel(current.run.id(), grace);
             }
-        } else if (!isFinished() && System.nanoTime() - retryNanos >= 0) {
-            context.agent().accept(new HelperReport.Stopping(id));
+        } else if (!isFinished() && !context.clock().get().isBefore(retryAt)) {
+            context.agent().accept(new ItemReport.Stopping(id));
             begin(down, false);
         }
     }
 
     /** Notes that the lease has just ended, so that a {@code down} from before is repeated at once if it fails. */
     void hurry() {
-        retryNanos = System.nanoTime();
+        retryAt = Moment.NEVER;
         if (current != null && current.run.releases()) {
             current.isCutOff = true;
         }
     }
 
-    private void begin(ScriptRun run, boolean isRequested) {
-        Attempt attempt = new Attempt(run, isRequested);
+    private void begin(S run, boolean isRequested) {
+        Attempt<S> attempt = new Attempt<>(run, isRequested);
         current = attempt;
-        Executor loop = context.loop();
-        var _ = context.runner()
-                .run(
+        context.launcher()
+                .launch(
                         name,
                         run,
-                        line -> loop.execute(
-                                () -> context.agent().accept(new HelperReport.Said(id, run.script(), line))),
-                        () -> loop.execute(() -> launched(attempt)))
-                .thenAccept(outcome -> loop.execute(() -> ended(attempt, outcome)));
+                        line -> context.agent().accept(new ItemReport.Said(id, run.script(), line)),
+                        () -> launched(attempt),
+                        outcome -> ended(attempt, outcome));
     }
 
-    private void launched(Attempt attempt) {
+    private void launched(Attempt<S> attempt) {
         attempt.isLaunched = true;
         if (attempt.isRequested && attempt.equals(current)) {
-            context.agent().accept(new HelperReport.Launched(id));
+            context.agent().accept(new ItemReport.Launched(id));
         }
     }
 
-    private void ended(Attempt attempt, RunOutcome outcome) {
+    private void ended(Attempt<S> attempt, RunOutcome outcome) {
         current = null;
         if (attempt.run.releases()) {
             downEnded(attempt, outcome);
@@ -205,26 +191,26 @@ final class HeldItem {
         if (isDropped) {
             drop();
         } else if (next != null) {
-            ScriptRun run = next;
+            S run = next;
             next = null;
             request(run);
         }
     }
 
-    private void aliveEnded(Attempt attempt, RunOutcome outcome) {
+    private void aliveEnded(Attempt<S> attempt, RunOutcome outcome) {
         if (attempt.isLaunched && outcome.mayHaveBegun()) {
             isStarted = true;
             lastDown = Optional.empty();
         }
         failures = 0;
-        retryNanos = System.nanoTime();
+        retryAt = Moment.NEVER;
         // The agent would count a run that it has not cancelled itself as a failure of the script.
         boolean isUnleased = attempt.isCutOff && outcome instanceof RunOutcome.Cancelled;
         RunOutcome reported = isUnleased ? new RunOutcome.Unleased(outcome.took(), LEASE_ENDED) : outcome;
-        context.agent().accept(new HelperReport.Ended(id, reported));
+        context.agent().accept(new ItemReport.Ended(id, reported));
     }
 
-    private void downEnded(Attempt attempt, RunOutcome outcome) {
+    private void downEnded(Attempt<S> attempt, RunOutcome outcome) {
         lastDown = Optional.of(outcome);
         hasMadeLastAttempt = isAgentGone;
         if (outcome instanceof RunOutcome.Succeeded) {
@@ -233,12 +219,12 @@ final class HeldItem {
             Duration delay = attempt.isCutOff
                     ? Duration.ZERO
                     : Backoff.OF_DOWN.after(++failures).plus(attempt.isRequested ? AGENT_HEAD_START : Duration.ZERO);
-            retryNanos = System.nanoTime() + delay.toNanos();
+            retryAt = context.clock().get().plus(delay);
         }
         if (attempt.isRequested) {
-            context.agent().accept(new HelperReport.Ended(id, outcome));
+            context.agent().accept(new ItemReport.Ended(id, outcome));
         } else if (!isStarted) {
-            context.agent().accept(new HelperReport.Stopped(id, outcome.took()));
+            context.agent().accept(new ItemReport.Stopped(id, outcome.took()));
         }
     }
 }

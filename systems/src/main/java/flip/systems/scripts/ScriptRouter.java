@@ -1,25 +1,21 @@
-package flip.agent.helper.scripts;
+package flip.systems.scripts;
 
-import flip.agent.helper.scripts.RoutedItem.Place;
-import flip.agent.helper.scripts.RoutedItem.Task;
-import flip.agent.os.Threads;
-import flip.agent.script.ItemRunner;
-import flip.agent.script.ScriptRun;
-import flip.agent.telemetry.Events;
+import flip.membership.protocol.Moment;
 import flip.systems.catalog.DatumName;
 import flip.systems.event.RunOutcome;
+import flip.systems.scripts.RoutedItem.Place;
+import flip.systems.scripts.RoutedItem.Task;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Decides which process runs each script, the agent or its helper.
@@ -29,26 +25,41 @@ import java.util.function.Function;
  * with the helper whenever one is ready. While none is, the agent runs its scripts, so that a broken helper does not
  * leave it without an owner. An item changes its place only while none of its scripts runs.
  *
- * <p>The monitor of the helper's supervisor guards this class.
+ * <p>This class is not thread-safe, so its callbacks must come under the same lock as its calls.
  */
-final class ScriptRouter {
+public final class ScriptRouter<S extends Script<S>> {
     private static final String LOST_REASON = "its lease has ended, so the script helper has started its `down`";
 
-    private final ItemRunner runner;
-    private final FormerHelper former;
-    private final Executor guarded;
-    private final Consumer<HelperRequest> helper;
+    /** The script helper of an agent that has ended, which may still be running the {@code down} of its items. */
+    public interface FormerItems {
+        /** Returns whether that helper may still run a script of the item. If so, {@code done} is called later. */
+        boolean awaitIfBusy(DatumName item, Runnable done);
 
-    private final Map<DatumName, RoutedItem> items = new HashMap<>();
+        /** Returns, only once, the success of a {@code down} that it may have finished after this agent's start. */
+        Optional<RunOutcome> takeLateSuccess(DatumName item);
+    }
+
+    /** Takes the lines that scripts print. Any thread may call it. */
+    public interface Output {
+        void said(DatumName item, String script, String line);
+    }
+
+    private final ScriptLauncher<S> launcher;
+    private final FormerItems former;
+    private final Supplier<Moment> clock;
+    private final Consumer<ItemOrder<S>> helper;
+    private final Output output;
+
+    private final Map<DatumName, RoutedItem<S>> items = new LinkedHashMap<>();
 
     /** The items of the node's requests that have not ended, by the ids of those. */
-    private final Map<Long, RoutedItem> requested = new HashMap<>();
+    private final Map<Long, RoutedItem<S>> requested = new LinkedHashMap<>();
 
     /** The items that a helper knows, by their ids. */
-    private final Map<Long, RoutedItem> withHelper = new HashMap<>();
+    private final Map<Long, RoutedItem<S>> withHelper = new LinkedHashMap<>();
 
     /** The items for which {@link RoutedItem#waitsForHelper} is true. */
-    private final Set<RoutedItem> waitingForHelper = new HashSet<>();
+    private final Set<RoutedItem<S>> waitingForHelper = new LinkedHashSet<>();
 
     private boolean isHelperReady;
     private long lastId;
@@ -56,52 +67,54 @@ final class ScriptRouter {
     /**
      * Makes a router that has no helper yet.
      *
-     * @param runner runs scripts inside the agent
-     * @param guarded runs a task later, under the monitor
-     * @param helper sends a request to the helper
+     * @param launcher runs scripts inside the agent
+     * @param helper sends an order to the helper
      */
-    ScriptRouter(ItemRunner runner, FormerHelper former, Executor guarded, Consumer<HelperRequest> helper) {
-        this.runner = runner;
+    public ScriptRouter(
+            ScriptLauncher<S> launcher,
+            FormerItems former,
+            Supplier<Moment> clock,
+            Consumer<ItemOrder<S>> helper,
+            Output output) {
+        this.launcher = launcher;
         this.former = former;
-        this.guarded = guarded;
+        this.clock = clock;
         this.helper = helper;
+        this.output = output;
     }
 
     // Requests of the node.
 
-    void run(ItemRequest request) {
-        RoutedItem item = items.computeIfAbsent(request.item(), this::newItem);
+    public void run(ItemRequest<S> request) {
+        RoutedItem<S> item = items.computeIfAbsent(request.item(), this::newItem);
         item.waiting.add(request);
         requested.put(request.run().id(), item);
         advance(item);
     }
 
-    private RoutedItem newItem(DatumName name) {
-        RoutedItem item = new RoutedItem(name);
-        CompletableFuture<?> free = former.whenDoneWith(name);
-        if (free.isDone()) {
+    private RoutedItem<S> newItem(DatumName name) {
+        RoutedItem<S> item = new RoutedItem<>(name);
+        Runnable resume = () -> {
             item.stopped = former.takeLateSuccess(name);
-        } else {
+            unblock(item, "");
+        };
+        if (former.awaitIfBusy(name, resume)) {
             item.place = Place.BLOCKED;
-            Threads.reportIfFails(free.thenRunAsync(
-                    () -> {
-                        item.stopped = former.takeLateSuccess(name);
-                        unblock(item, "");
-                    },
-                    guarded));
+        } else {
+            item.stopped = former.takeLateSuccess(name);
         }
         return item;
     }
 
     /** Ends a run early, and returns whether there was such a run. */
-    boolean cancel(long run, Duration grace) {
-        RoutedItem item = requested.get(run);
+    public boolean cancel(long run, Duration grace) {
+        RoutedItem<S> item = requested.get(run);
         if (item == null) {
             return false;
         }
-        Task task = item.task;
+        Task<S> task = item.task;
         if (task == null || task.request.run().id() != run) {
-            ItemRequest request = item.waiting.stream()
+            ItemRequest<S> request = item.waiting.stream()
                     .filter(it -> it.run().id() == run)
                     .findFirst()
                     .orElseThrow();
@@ -110,9 +123,9 @@ final class ScriptRouter {
         } else {
             task.isCancelled = true;
             if (item.place == Place.AGENT) {
-                runner.cancel(task.run.id(), grace);
+                launcher.cancel(task.run.id(), grace);
             } else if (item.place == Place.HELPER) {
-                helper.accept(new HelperRequest.Cancel(item.id, grace));
+                helper.accept(new ItemOrder.Cancel<>(item.id, grace));
             }
         }
         advance(item);
@@ -120,16 +133,16 @@ final class ScriptRouter {
     }
 
     /** Takes the policies in force, as whether each system needs a lease. A system that is gone keeps its policy. */
-    void use(Map<String, Boolean> needsLease) {
-        for (RoutedItem item : List.copyOf(items.values())) {
+    public void use(Map<String, Boolean> needsLease) {
+        for (RoutedItem<S> item : List.copyOf(items.values())) {
             item.needsLease = needsLease.getOrDefault(item.name.system(), item.needsLease);
             advance(item);
         }
     }
 
     /** Takes an item for stopped, so that the helper does not release it any more. */
-    void forget(DatumName name) {
-        RoutedItem item = items.get(name);
+    public void forget(DatumName name) {
+        RoutedItem<S> item = items.get(name);
         if (item != null && (item.task == null || item.task.run.releases())) {
             item.forget();
             advance(item);
@@ -139,7 +152,7 @@ final class ScriptRouter {
     // The way of an item.
 
     /** Takes the item's next step, if nothing is under way. */
-    private void advance(RoutedItem item) {
+    private void advance(RoutedItem<S> item) {
         while (item.task == null && (item.place == Place.AGENT || item.place == Place.HELPER) && step(item)) {
             // A step that needs no script is followed by the next one at once.
         }
@@ -150,11 +163,11 @@ final class ScriptRouter {
         }
     }
 
-    private boolean step(RoutedItem item) {
+    private boolean step(RoutedItem<S> item) {
         boolean belongsToHelper = isHelperReady && item.needsHelper();
         if (item.place == Place.HELPER && !belongsToHelper) {
             item.place = Place.LEAVING_HELPER;
-            helper.accept(new HelperRequest.Drop(item.id));
+            helper.accept(new ItemOrder.Drop<>(item.id));
             return true;
         }
         if (item.place == Place.AGENT && belongsToHelper) {
@@ -173,13 +186,13 @@ final class ScriptRouter {
         return false;
     }
 
-    private void sendHold(RoutedItem item) {
-        item.down.ifPresent(down -> helper.accept(new HelperRequest.Hold(
-                item.name, item.isStarted, List.copyOf(item.agentMarks), down.with(item.id, ScriptRun.NO_LEASE))));
+    private void sendHold(RoutedItem<S> item) {
+        item.down.ifPresent(down -> helper.accept(
+                new ItemOrder.Hold<>(item.name, item.isStarted, List.copyOf(item.agentMarks), down.withId(item.id))));
     }
 
-    private void start(RoutedItem item, ItemRequest request) {
-        Task task = new Task(request, ++lastId);
+    private void start(RoutedItem<S> item, ItemRequest<S> request) {
+        Task<S> task = new Task<>(request, ++lastId);
         item.task = task;
         if (request.down().isPresent()) {
             item.down = request.down();
@@ -193,27 +206,21 @@ final class ScriptRouter {
             if (request.down().isPresent()) {
                 sendHold(item);
             }
-            helper.accept(new HelperRequest.Start(item.id, task.run));
+            helper.accept(new ItemOrder.Start<>(item.id, task.run));
         } else {
             if (!task.run.releases()) {
-                item.agentMarks.add(runner.markOf(task.run.id()));
+                item.agentMarks.add(launcher.markOf(task.run.id()));
             }
-            Threads.reportIfFails(runner.run(item.name, task.run, line -> log(item, task.run.script(), line), () -> {})
-                    .thenAcceptAsync(
-                            outcome -> {
-                                end(item, outcome);
-                                advance(item);
-                            },
-                            guarded));
+            launcher.launch(
+                    item.name, task.run, line -> output.said(item.name, task.run.script(), line), () -> {}, outcome -> {
+                        end(item, outcome);
+                        advance(item);
+                    });
         }
     }
 
-    private static void log(RoutedItem item, String script, String line) {
-        Events.scriptSaid(item.name.system(), item.name.datum(), script, line);
-    }
-
-    private void end(RoutedItem item, RunOutcome outcome) {
-        Task task = item.task;
+    private void end(RoutedItem<S> item, RunOutcome outcome) {
+        Task<S> task = item.task;
         if (task == null) {
             throw new AssertionError("no run of " + item.name + " was under way, yet one ended with " + outcome);
         }
@@ -227,7 +234,7 @@ final class ScriptRouter {
         answer(task.request, outcome);
     }
 
-    private void answer(ItemRequest request, RunOutcome outcome) {
+    private void answer(ItemRequest<S> request, RunOutcome outcome) {
         requested.remove(request.run().id());
         request.ended().accept(outcome);
     }
@@ -235,39 +242,39 @@ final class ScriptRouter {
     // News of the helper.
 
     /** Hands over the items that need a helper. */
-    void helperReady() {
+    public void helperReady() {
         isHelperReady = true;
         List.copyOf(items.values()).forEach(this::advance);
     }
 
-    void handle(HelperReport.OfItem report, long nowNanos) {
-        RoutedItem item = withHelper.get(report.item());
+    public void handle(ItemReport report) {
+        RoutedItem<S> item = withHelper.get(report.item());
         if (item == null) {
             return;
         }
         // The run of a helper that is being killed loses its children, so its outcome does not count.
         boolean isTrusted = item.place != Place.BLOCKED;
         switch (report) {
-            case HelperReport.Said said -> log(item, said.script(), said.text());
-            case HelperReport.Stopping _ -> item.lost.accept(LOST_REASON);
-            case HelperReport.Stopped(var _, var took) -> {
+            case ItemReport.Said said -> output.said(item.name, said.script(), said.text());
+            case ItemReport.Stopping _ -> item.lost.accept(LOST_REASON);
+            case ItemReport.Stopped(var _, var took) -> {
                 // If the helper has an alive yet to run, the item will be running again.
                 if (item.task == null || item.task.run.releases()) {
                     item.stopped = item.down.map(_ -> new RunOutcome.Succeeded(took));
                 }
             }
-            case HelperReport.Launched _ -> {
+            case ItemReport.Launched _ -> {
                 if (item.task != null) {
                     item.task.isLaunched = true;
-                    item.task.launchedNanos = nowNanos;
+                    item.task.launchedAt = clock.get();
                 }
             }
-            case HelperReport.Ended(var _, var outcome) -> {
+            case ItemReport.Ended(var _, var outcome) -> {
                 if (isTrusted) {
                     end(item, outcome);
                 }
             }
-            case HelperReport.Dropped _ -> {
+            case ItemReport.Dropped _ -> {
                 if (isTrusted) {
                     withHelper.remove(item.id);
                     item.place = Place.AGENT;
@@ -280,38 +287,37 @@ final class ScriptRouter {
     /**
      * Takes all items back from a helper that has hung or died. Nothing is stopped because of that.
      *
-     * @param kill kills the helper and these runs, and completes when they are gone
+     * @param kill kills the helper and these runs, and calls back when they are gone
      */
-    void helperFailed(String reason, Function<List<ScriptRun>, CompletableFuture<?>> kill) {
+    public void helperFailed(String reason, BiConsumer<List<S>, Runnable> kill) {
         isHelperReady = false;
-        List<RoutedItem> orphans = withHelper.values().stream()
+        List<RoutedItem<S>> orphans = withHelper.values().stream()
                 .filter(it -> it.place != Place.BLOCKED)
                 .toList();
-        List<ScriptRun> runs = new ArrayList<>();
-        for (RoutedItem item : orphans) {
+        List<S> runs = new ArrayList<>();
+        for (RoutedItem<S> item : orphans) {
             item.place = Place.BLOCKED;
-            item.down.ifPresent(down -> runs.add(down.with(item.id, ScriptRun.NO_LEASE)));
+            item.down.ifPresent(down -> runs.add(down.withId(item.id)));
             if (item.task != null) {
                 runs.add(item.task.run);
             }
         }
         waitingForHelper.clear();
-        Threads.reportIfFails(kill.apply(runs)
-                .whenCompleteAsync((_, _) -> orphans.forEach(it -> unblock(it, reason)), guarded));
+        kill.accept(runs, () -> orphans.forEach(it -> unblock(it, reason)));
     }
 
     /**
      * Returns an item to the agent. A request that the helper has left is repeated, except for an {@code alive} that
      * was killed half-way, after which the node has to run {@code down} first.
      */
-    private void unblock(RoutedItem item, String reason) {
+    private void unblock(RoutedItem<S> item, String reason) {
         withHelper.remove(item.id);
         item.place = Place.AGENT;
-        Task task = item.task;
+        Task<S> task = item.task;
         if (task != null && task.isCancelled) {
             end(item, new RunOutcome.Cancelled(Duration.ZERO));
         } else if (task != null && task.isLaunched && !task.run.releases()) {
-            end(item, new RunOutcome.Failed(Duration.ofNanos(System.nanoTime() - task.launchedNanos), reason));
+            end(item, new RunOutcome.Failed(clock.get().since(task.launchedAt), reason));
         } else if (task != null) {
             item.task = null;
             item.waiting.addFirst(task.request);
@@ -321,7 +327,11 @@ final class ScriptRouter {
 
     // Questions.
 
-    boolean hasItemsWithHelper() {
+    public boolean isHelperReady() {
+        return isHelperReady;
+    }
+
+    public boolean hasItemsWithHelper() {
         return !withHelper.isEmpty();
     }
 
@@ -333,7 +343,7 @@ final class ScriptRouter {
         return !waitingForHelper.isEmpty();
     }
 
-    boolean isHelperRunningInTime(long nowNanos) {
-        return withHelper.values().stream().anyMatch(it -> it.isRunningInTime(nowNanos));
+    boolean isHelperRunningInTime(Moment now) {
+        return withHelper.values().stream().anyMatch(it -> it.isRunningInTime(now));
     }
 }

@@ -1,5 +1,6 @@
-package flip.agent.helper.scripts;
+package flip.systems.scripts;
 
+import flip.membership.protocol.Moment;
 import java.time.Duration;
 
 /**
@@ -11,28 +12,28 @@ final class Silence {
 
     private boolean isPinged;
     private int misses;
-    private long nextPollNanos;
+    private Moment nextPoll = Moment.NEVER;
 
     /** Notes a sign of life. The next ping is due after this pause. */
-    void end(Duration pause, long nowNanos) {
+    void end(Duration pause, Moment now) {
         isPinged = false;
         misses = 0;
-        nextPollNanos = nowNanos + pause.toNanos();
+        nextPoll = now.plus(pause);
     }
 
     /** Brings the next ping forward, because the agent is waiting for the helper. */
-    void pingSoon(long nowNanos) {
+    void pingSoon(Moment now) {
         if (!isPinged) {
-            nextPollNanos = nowNanos;
+            nextPoll = now;
         }
     }
 
     /** Counts a missed poll if one is due, and returns whether a ping should be sent now. */
-    boolean poll(long nowNanos) {
-        if (nowNanos - nextPollNanos < 0) {
+    boolean poll(Moment now) {
+        if (now.isBefore(nextPoll)) {
             return false;
         }
-        nextPollNanos = nowNanos + POLL.toNanos();
+        nextPoll = now.plus(POLL);
         if (isPinged) {
             misses++;
             return false;
@@ -45,7 +46,7 @@ final class Silence {
         return POLL.multipliedBy(misses).compareTo(limit) >= 0;
     }
 
-    long nextPollNanos() {
-        return nextPollNanos;
+    Moment nextPoll() {
+        return nextPoll;
     }
 }

@@ -1,7 +1,7 @@
-package flip.agent.helper.scripts;
+package flip.systems.scripts;
 
 import com.google.common.collect.EvictingQueue;
-import flip.agent.script.ScriptRun;
+import flip.membership.protocol.Moment;
 import flip.systems.catalog.DatumName;
 import flip.systems.event.RunOutcome;
 import java.time.Duration;
@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** What the {@link ScriptRouter} knows about an item that may be running, or that has a request. */
-final class RoutedItem {
+final class RoutedItem<S extends Script<S>> {
     /** Time beyond its limit after which a working helper has killed a script, and has reported that. */
     private static final Duration KILL_TIME = Duration.ofSeconds(5);
 
@@ -31,34 +31,34 @@ final class RoutedItem {
     }
 
     /** A request that is being carried out. */
-    static final class Task {
-        final ItemRequest request;
+    static final class Task<S extends Script<S>> {
+        final ItemRequest<S> request;
 
         /** The request's run, with an id that no other run and no item of this agent has. */
-        final ScriptRun run;
+        final S run;
 
         boolean isLaunched;
-        long launchedNanos;
+        Moment launchedAt = Moment.NEVER;
         boolean isCancelled;
 
-        Task(ItemRequest request, long id) {
+        Task(ItemRequest<S> request, long id) {
             this.request = request;
-            this.run = request.run().with(id, request.run().leaseLeft());
+            this.run = request.run().withId(id);
         }
     }
 
     final DatumName name;
-    final Deque<ItemRequest> waiting = new ArrayDeque<>();
+    final Deque<ItemRequest<S>> waiting = new ArrayDeque<>();
     Place place = Place.AGENT;
 
     @Nullable
-    Task task;
+    Task<S> task;
 
     /** The number by which the helper knows the item, which is also the id of the helper's own {@code down}. */
     long id;
 
     /** What releases the item. It is present from the start of an {@code alive} until a {@code down} has succeeded. */
-    Optional<ScriptRun> down = Optional.empty();
+    Optional<S> down = Optional.empty();
 
     /** Whether an {@code alive} has ended that may have started the item. */
     boolean isStarted;
@@ -78,7 +78,7 @@ final class RoutedItem {
 
     /** Returns whether the helper would have to release the item at the end of the lease. */
     boolean needsHelper() {
-        ItemRequest next = waiting.peek();
+        ItemRequest<S> next = waiting.peek();
         if (next != null && next.down().isPresent()) {
             return next.needsLease();
         }
@@ -95,11 +95,10 @@ final class RoutedItem {
     }
 
     /** Returns whether a script has started in the helper, and still has time. */
-    boolean isRunningInTime(long nowNanos) {
+    boolean isRunningInTime(Moment now) {
         return task != null
                 && task.isLaunched
-                && nowNanos - task.launchedNanos
-                        < task.run.timeLimit().plus(KILL_TIME).toNanos();
+                && now.isBefore(task.launchedAt.plus(task.run.timeLimit()).plus(KILL_TIME));
     }
 
     /** Notes that nothing of the item is running any more. */

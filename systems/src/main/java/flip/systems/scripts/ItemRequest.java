@@ -1,6 +1,5 @@
-package flip.agent.helper.scripts;
+package flip.systems.scripts;
 
-import flip.agent.script.ScriptRun;
 import flip.systems.catalog.DatumName;
 import flip.systems.event.RunOutcome;
 import java.util.Optional;
@@ -14,10 +13,10 @@ import java.util.function.Consumer;
  * @param ended called once, with the outcome
  * @param lost called with the reason if the helper releases the item by itself after this {@code alive}
  */
-public record ItemRequest(
+public record ItemRequest<S>(
         DatumName item,
-        ScriptRun run,
-        Optional<ScriptRun> down,
+        S run,
+        Optional<S> down,
         boolean needsLease,
         Consumer<RunOutcome> ended,
         Consumer<String> lost) {}
