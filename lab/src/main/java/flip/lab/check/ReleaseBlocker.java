@@ -5,8 +5,8 @@ public enum ReleaseBlocker {
     /** The agent is paused, and the driver or the script helper has failed too. */
     AGENT,
     /**
-     * The agent was killed, and so was the driver or the script helper, or the one {@code down} that the helper runs
-     * before it exits has failed. The start sweep of the next agent runs {@code down}, or an operator does.
+     * The agent was killed, and so was the driver or the script helper. The start sweep of the next agent runs
+     * {@code down}, or an operator does.
      */
     KILL,
     /** The driver that held it is gone, and the next one has not yet been asked to release it. */

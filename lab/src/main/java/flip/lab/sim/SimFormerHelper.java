@@ -17,6 +17,7 @@ final class SimFormerHelper implements ScriptRouter.FormerItems {
     private final Set<DatumName> items = new TreeSet<>();
     private final Map<DatumName, RunOutcome> outcomes = new TreeMap<>();
     private final List<Runnable> waiting = new ArrayList<>();
+    private boolean isTakingOver;
     private boolean isGone;
 
     /** Looks for the helper. One that hangs is killed at once, although a real agent gives it two seconds. */
@@ -27,8 +28,13 @@ final class SimFormerHelper implements ScriptRouter.FormerItems {
         poll();
     }
 
-    /** Looks whether the helper is done, and if so lets those go on who have waited for that. */
+    /** Ends the helper when it only retries. Once it is gone, those go on who have waited for that. */
     void poll() {
+        process.filter(it -> it.works() && !isTakingOver && it.items().hasMadeFirstAttempt())
+                .ifPresent(it -> {
+                    isTakingOver = true;
+                    it.terminate();
+                });
         if (isGone || process.filter(SimHelperProcess::works).isPresent()) {
             return;
         }

@@ -75,6 +75,11 @@ final class SimHelperProcess {
         }
     }
 
+    /** Sends SIGTERM to a helper whose agent is gone. */
+    void terminate() {
+        execute(items::stopRetrying);
+    }
+
     /** The lease is checked only after all orders of this moment, as if they had come with one read. */
     private void execute(Runnable task) {
         if (works()) {

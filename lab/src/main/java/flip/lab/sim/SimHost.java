@@ -15,7 +15,6 @@ import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.ServerId;
 import flip.systems.Node;
 import flip.systems.catalog.DatumName;
-import flip.systems.catalog.Step;
 import flip.systems.election.NodeState;
 import flip.systems.event.Event;
 import flip.systems.event.Run;
@@ -218,8 +217,8 @@ final class SimHost implements Disk.Owner, Driver.Agent {
     }
 
     /**
-     * The script helper dies, or hangs until an agent kills it. A working agent has another one after this time.
-     * Beside an agent that has been killed or is paused, the host keeps what scripts hold.
+     * The script helper dies, or hangs until an agent kills it. A working agent has another one after this time. Beside
+     * an agent that has been killed or is paused, the host keeps what scripts hold.
      */
     void failScriptHelper(boolean hangs, long restartNanos) {
         log(hangs ? "has a script helper that hangs" : "loses its script helper");
@@ -247,16 +246,13 @@ final class SimHost implements Disk.Owner, Driver.Agent {
     /** The agent fails. That excuses only the scripts for which no helper can stand in, because one has failed. */
     private void excuseUnguardedScripts(ReleaseBlocker why) {
         if (scriptHelper().filter(SimHelperProcess::works).isPresent()) {
-            exemptions.begins(why, supervisor.orElseThrow().ownRuns().stream().map(DatumStep::of).toList());
+            exemptions.begins(
+                    why,
+                    supervisor.orElseThrow().ownRuns().stream()
+                            .map(DatumStep::of)
+                            .toList());
         } else if (orphan.filter(SimHelperProcess::works).isEmpty()) {
             exemptions.beginsOfScripts(why);
-        }
-    }
-
-    private void orphanStepped(SimHelperProcess helper) {
-        supervisor.ifPresent(SimScriptSupervisor::formerHelperStepped);
-        if (supervisor.isEmpty() && !helper.works()) {
-            exemptions.begins(ReleaseBlocker.KILL, helper.items().names().stream().map(it -> new DatumStep(it, Step.SCRIPTS)).toList());
         }
     }
 
@@ -285,7 +281,7 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         }
         left.ifPresent(it -> {
             orphan = left;
-            it.agentGone(() -> orphanStepped(it));
+            it.agentGone(() -> supervisor.ifPresent(SimScriptSupervisor::formerHelperStepped));
         });
         inbox.clear();
         stepObserver.forgets();

@@ -59,7 +59,11 @@ final class HeldItem<S extends Script<S>> {
     private int failures;
     private Moment retryAt = Moment.NEVER;
     private boolean isAgentGone;
-    private boolean hasMadeLastAttempt;
+
+    /** Whether a {@code down} has ended since the agent is gone. */
+    private boolean hasTriedAlone;
+
+    private boolean mayRetryAlone = true;
     private boolean isDropped;
 
     HeldItem(HeldItems.Context<S> context, ItemOrder.Hold<S> hold) {
@@ -126,16 +130,29 @@ final class HeldItem<S extends Script<S>> {
         }
     }
 
-    /** Notes that the agent is gone. The item gets one more {@code down}, unless one is running already. */
+    /** Notes that the agent is gone. The item gets a {@code down} at once, unless one is running already. */
     void agentGone() {
         isAgentGone = true;
         next = null;
         retryAt = Moment.NEVER;
     }
 
+    /** Returns whether the item has had its first {@code down} since the agent is gone, or needs none. */
+    boolean hasHadFirstAttempt() {
+        return hasTriedAlone || isFinished();
+    }
+
+    /** Leaves the retries to somebody else, and kills one that is running. The first attempt still goes to its end. */
+    void stopRetrying() {
+        mayRetryAlone = false;
+        if (hasTriedAlone && current != null) {
+            context.launcher().cancel(current.run.id(), Duration.ZERO);
+        }
+    }
+
     /** Returns whether the helper may exit, as far as this item is concerned. */
     boolean isFinished() {
-        return current == null && (!isStarted || hasMadeLastAttempt);
+        return current == null && (!isStarted || (hasTriedAlone && !mayRetryAlone));
     }
 
     /**
@@ -212,13 +229,15 @@ final class HeldItem<S extends Script<S>> {
 
     private void downEnded(Attempt<S> attempt, RunOutcome outcome) {
         lastDown = Optional.of(outcome);
-        hasMadeLastAttempt = isAgentGone;
+        hasTriedAlone = isAgentGone;
         if (outcome instanceof RunOutcome.Succeeded) {
             isStarted = false;
         } else {
             Duration delay = attempt.isCutOff
                     ? Duration.ZERO
-                    : Backoff.OF_DOWN.after(++failures).plus(attempt.isRequested ? AGENT_HEAD_START : Duration.ZERO);
+                    : Backoff.OF_DOWN
+                            .after(++failures)
+                            .plus(attempt.isRequested && !isAgentGone ? AGENT_HEAD_START : Duration.ZERO);
             retryAt = context.clock().get().plus(delay);
         }
         if (attempt.isRequested) {

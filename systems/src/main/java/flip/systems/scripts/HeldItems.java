@@ -36,7 +36,10 @@ public final class HeldItems<S extends Script<S>> {
     private final Map<Long, HeldItem<S>> items = new LinkedHashMap<>();
 
     private Duration grace = Duration.ZERO;
-    private boolean isReleasing;
+
+    /** Whether the items have been told that the time of the lease has run out. */
+    private boolean hasExpired;
+
     private boolean isAgentGone;
 
     public HeldItems(Context<S> context) {
@@ -46,7 +49,7 @@ public final class HeldItems<S extends Script<S>> {
     /** Notes that the lease has a new end, after which an {@code alive} gets this grace to end by itself. */
     public void renewed(Duration newGrace) {
         grace = newGrace;
-        isReleasing &= isLeaseOver();
+        hasExpired &= isLeaseOver();
     }
 
     public void handle(ItemOrder<S> order) {
@@ -74,14 +77,15 @@ public final class HeldItems<S extends Script<S>> {
 
     /** Starts each {@code down} that is due, because the lease is over. */
     public void release() {
-        if (!isReleasing && !isAgentGone) {
+        // A dead agent's lease may last a little longer. Its end is the last chance to stop before the takeover (I3).
+        if (!hasExpired && !context.leaseLeft().get().isPositive()) {
+            hasExpired = true;
             items.values().forEach(HeldItem::hurry);
         }
-        isReleasing = true;
         items.values().forEach(item -> item.release(grace));
     }
 
-    /** Ends the lease for good. */
+    /** Ends the lease for good. Each {@code down} is repeated until it succeeds, or until {@link #stopRetrying}. */
     public void agentGone() {
         isAgentGone = true;
         items.values().forEach(HeldItem::agentGone);
@@ -89,9 +93,22 @@ public final class HeldItems<S extends Script<S>> {
 
     /** Returns the time after which the lease has to be checked again, or nothing if there are no items. */
     public Optional<Duration> nextCheck() {
-        return items.isEmpty()
-                ? Optional.empty()
-                : Optional.of(isReleasing ? RETRY_POLL : Comparators.min(context.leaseLeft().get(), LEASE_POLL));
+        if (items.isEmpty()) {
+            return Optional.empty();
+        }
+        Duration poll = hasExpired || isAgentGone ? RETRY_POLL : LEASE_POLL;
+        return Optional.of(
+                hasExpired ? poll : Comparators.min(context.leaseLeft().get(), poll));
+    }
+
+    /** Returns whether only retries are left, for which the next agent need not wait. */
+    public boolean hasMadeFirstAttempt() {
+        return items.values().stream().allMatch(HeldItem::hasHadFirstAttempt);
+    }
+
+    /** Leaves the retries to somebody else, so that the helper is finished as soon as it has made its first attempt. */
+    public void stopRetrying() {
+        items.values().forEach(HeldItem::stopRetrying);
     }
 
     public boolean isFinished() {

@@ -57,6 +57,18 @@ class AfterStopTest {
     }
 
     @Test
+    void aHelperThatOnlyRetriesOutlivesTheUnitButItsDaemonsDoNot() {
+        host.write("/run/release", "true");
+        start("FLIP_RUN=mark-1 sleep 600 &\n" + HELPER);
+        announce("0", NOTE);
+
+        host.run("systemctl stop flip");
+
+        host.run("grep -q '^State:.[RSD]' /proc/$(cat /tmp/pid)/status");
+        assertThat(host.run("pgrep -fx 'sleep 600' || true")).isEmpty();
+    }
+
+    @Test
     void aFileThatACommandLineNamesIsNotRead() {
         start(HELPER);
         announce("60", "/tmp/lock.last");

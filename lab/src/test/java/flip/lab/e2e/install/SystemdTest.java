@@ -151,7 +151,9 @@ class SystemdTest {
         script("down", """
                 [ -e /run/daemon-$1 ] || exit 0
                 while [ ! -e /run/go ]; do sleep 0.1; done
-                kill $(cat /run/daemon-$1) && echo stopped >>/run/downs || echo failed >>/run/downs
+                [ ! -e /run/repaired ] || exit 0
+                [ ! -e /run/downs-$1 ] || { touch /run/retried; exit 1; }
+                kill $(cat /run/daemon-$1) && echo stopped >/run/downs-$1 || echo failed >/run/downs-$1
                 exit 1
                 """);
         String file = """
@@ -179,8 +181,18 @@ class SystemdTest {
         host.run("touch /run/go");
 
         host.awaitSuccess("systemctl is-failed flip");
-        assertThat(host.run("cat /run/downs")).isEqualTo("stopped\nstopped");
+        assertThat(host.run("cat /run/downs-x /run/downs-y")).isEqualTo("stopped\nstopped");
         assertThat(host.run("cat /run/flip.log")).contains("own x: not released: exit code 1");
+
+        // The helper stays behind, and retries until the next agent takes that over.
+        String helper = host.run("pgrep -of '[S]criptHelperMain'");
+        host.run("rm -f /run/retried");
+        host.awaitSuccess("test -e /run/retried");
+        host.run("systemctl start flip");
+        host.awaitSuccess("! grep -qs '^State:.[RSD]' /proc/" + helper + "/status");
+        assertThat(host.run("cat /run/flip.log")).contains("still retries down, so flip takes that over");
+
+        host.run("touch /run/repaired; systemctl stop flip");
         assertThat(host.run("pgrep -x 'sleep|java|cat' || true")).isEmpty();
     }
 

@@ -59,7 +59,10 @@ final class ReleaseRuns implements AutoCloseable {
 
         Path dataDir = list.releaseTarget().dataDir();
         this.started = StartedScripts.in(dataDir);
-        this.helper = FormerHelper.in(dataDir);
+        // systemd runs this right after the agent's end, and the next agent may never start. An operator who runs it
+        // wants a new attempt.
+        boolean isEndOfService = System.getenv("SERVICE_RESULT") != null;
+        this.helper = isEndOfService ? FormerHelper.leftToRetry(dataDir) : FormerHelper.in(dataDir);
         this.workingDirectory = Files.isDirectory(dataDir) ? dataDir : Path.of("/");
     }
 
@@ -114,8 +117,8 @@ final class ReleaseRuns implements AutoCloseable {
     }
 
     /**
-     * Waits for the {@code down} that the agent's script helper runs after the agent's end, if any. Repeating one that
-     * has failed is left to the next agent, which the other servers should hear again soon.
+     * Waits for the {@code down} that the agent's script helper runs after the agent's end, if any. At the end of the
+     * service, one that has failed is not repeated here, because the other servers should hear the next agent soon.
      */
     private CompletableFuture<Optional<RunOutcome>> outcomeInHelper(Collection<ConfiguredDatum> variants, Step step) {
         return step == Step.SCRIPTS

@@ -23,7 +23,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The script helper of an agent that has ended, as the next agent and {@code flip release} see it. It may still be
- * making its {@link LastAttempt}, and until it is done, nobody else may run a script of its items.
+ * making its {@link LastAttempt}, and until it is done, nobody else may run a script of its items. It then retries each
+ * {@code down} that has failed. Nobody waits for that: the next agent ends the helper with SIGTERM, at which it kills a
+ * retry that is running, and notes which ones have succeeded.
  *
  * <p>A helper that does not announce that attempt, or overruns it, is killed with its scripts. If it woke up later, it
  * would stop an item that the next agent has started.
@@ -31,6 +33,9 @@ import org.slf4j.LoggerFactory;
 public final class FormerHelper {
     /** Time that a working helper gets to announce its last attempt. */
     private static final Duration NOTE_TIMEOUT = Duration.ofSeconds(2);
+
+    /** Time that a helper gets to end its retries. It needs some milliseconds, unless it hangs. */
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
     /** Older outcomes do not count, because an operator who runs {@code flip release} later wants a new attempt. */
     private static final Duration MAX_AGE = Duration.ofSeconds(10);
@@ -46,23 +51,37 @@ public final class FormerHelper {
     private final Set<DatumName> taken = ConcurrentHashMap.newKeySet();
 
     private final boolean wasRunning;
+    private final boolean endsRetries;
 
-    private FormerHelper(Path dataDir, boolean wasRunning) {
+    private FormerHelper(Path dataDir, boolean wasRunning, boolean endsRetries) {
+        this.endsRetries = endsRetries;
         this.wasRunning = wasRunning;
         this.dataDir = dataDir;
     }
 
-    /** Looks for the helper, and waits for it in the background. No agent may have started another one yet. */
+    /**
+     * Looks for the helper. In the background, this waits for its first attempt, and then ends its retries. No agent
+     * may have started another helper yet.
+     */
     public static FormerHelper in(Path dataDir) {
+        return find(dataDir, true);
+    }
+
+    /** Like {@link #in}, but lets the helper go on retrying. The caller must then run no script of its items. */
+    public static FormerHelper leftToRetry(Path dataDir) {
+        return find(dataDir, false);
+    }
+
+    private static FormerHelper find(Path dataDir, boolean endsRetries) {
         long pid = DriverLock.holder(DriverStarter.lockIn(dataDir, ScriptSupervisor.NAME));
         Optional<ProcessHandle> process = pid == 0 ? Optional.empty() : ProcessHandle.of(pid);
-        FormerHelper former = new FormerHelper(dataDir, process.isPresent());
+        FormerHelper former = new FormerHelper(dataDir, process.isPresent(), endsRetries);
         process.ifPresentOrElse(it -> Threads.POOL.execute(() -> former.outlast(it)), former::takeOutcomes);
         return former;
     }
 
     /**
-     * Completes when the helper runs no more scripts of this item, with the outcome of its last {@code down} if any.
+     * Completes when the helper has made its attempt for this item, with the outcome of its last {@code down} if any.
      */
     public CompletableFuture<Optional<RunOutcome>> whenDoneWith(DatumName item) {
         return items.thenCompose(all -> all.contains(item)
@@ -112,8 +131,21 @@ public final class FormerHelper {
                     () -> !ProcFs.canStillAct(helper) || noteOf(helper).isPresent());
             noteOf(helper).ifPresent(note -> {
                 items.complete(Set.copyOf(note.items()));
-                await(note.limit(), () -> !ProcFs.canStillAct(helper));
+                await(
+                        note.limit(),
+                        () -> !ProcFs.canStillAct(helper)
+                                || noteOfRetries(helper).isPresent());
             });
+            Optional<LastAttempt> retries = noteOfRetries(helper).filter(_ -> ProcFs.canStillAct(helper));
+            if (retries.isPresent() && !endsRetries) {
+                outcomes.complete(retries.get().outcomes());
+                return;
+            }
+            if (retries.isPresent()) {
+                log.info("the script helper of the former agent still retries down, so flip takes that over");
+                helper.destroy();
+                await(STOP_TIMEOUT, () -> !ProcFs.canStillAct(helper));
+            }
             if (ProcFs.canStillAct(helper)) {
                 log.warn(
                         "the script helper of the former agent {}, so flip kills its process {}",
@@ -122,8 +154,14 @@ public final class FormerHelper {
                 new ProcessTree(helper).kill();
             }
         } finally {
-            takeOutcomes();
+            if (!outcomes.isDone()) {
+                takeOutcomes();
+            }
         }
+    }
+
+    private Optional<LastAttempt> noteOfRetries(ProcessHandle helper) {
+        return noteOf(helper).filter(it -> it.limit().isZero());
     }
 
     private Optional<LastAttempt> noteOf(ProcessHandle helper) {

@@ -3,12 +3,15 @@ package flip.agent.helper.scripts;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
+import com.google.common.collect.Maps;
+import com.google.common.util.concurrent.Uninterruptibles;
 import flip.agent.config.guarantees.Guarantees;
 import flip.agent.config.value.LogSettings;
 import flip.agent.helper.io.LineChannel;
 import flip.agent.kernel.ErrnoException;
 import flip.agent.kernel.Kernel;
 import flip.agent.kernel.UnixDatagramSocket;
+import flip.agent.os.Signals;
 import flip.agent.os.Threads;
 import flip.agent.script.ItemRunner;
 import flip.agent.script.ScriptResolver;
@@ -16,10 +19,13 @@ import flip.agent.script.ScriptRun;
 import flip.agent.script.ScriptRunner;
 import flip.agent.script.StartedScripts;
 import flip.membership.protocol.Moment;
+import flip.systems.catalog.DatumName;
+import flip.systems.event.RunOutcome;
 import flip.systems.scripts.HeldItems;
 import flip.systems.scripts.ItemOrder;
 import flip.systems.scripts.ItemReport;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -29,7 +35,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The main thread of the script helper. It passes the agent's requests and the ends of runs to the {@link HeldItems},
@@ -41,6 +49,9 @@ final class HelperLoop {
 
     /** Begins a warning of the facility "daemon" in syslog(3). */
     private static final String SYSLOG_HEADER = "<28>flip: ";
+
+    /** Time between two looks for the note during the retries. No agent starts that quickly. */
+    private static final Duration NOTE_POLL = Duration.ofMillis(500);
 
     /** Time that an attempt may need beyond its limit, to kill first an {@code alive} and then the {@code down}. */
     private static final Duration KILL_TIME = Duration.ofSeconds(8);
@@ -65,7 +76,7 @@ final class HelperLoop {
         kernel.setNonBlocking(wakeUp.writeEnd());
     }
 
-    /** Serves the agent until it is gone, and then makes one attempt to release what it has left. */
+    /** Serves the agent until it is gone, and then releases what it has left. */
     void run() throws ErrnoException {
         agent.send("hello", "1", "scripts");
         List<String> first = List.of();
@@ -87,7 +98,7 @@ final class HelperLoop {
                     this::report));
             first.forEach(line -> handle(items, HelperRequest.of(line)));
             serve(items);
-            makeLastAttempt(items, setup);
+            releaseAlone(items, setup);
         }
     }
 
@@ -126,7 +137,7 @@ final class HelperLoop {
         return isAgentGone ? Duration.ZERO : lease.left();
     }
 
-    private void makeLastAttempt(HeldItems<ScriptRun> items, HelperRequest.Setup setup) throws ErrnoException {
+    private void releaseAlone(HeldItems<ScriptRun> items, HelperRequest.Setup setup) throws ErrnoException {
         isAgentGone = true;
         items.agentGone();
         if (items.names().isEmpty()) {
@@ -139,10 +150,20 @@ final class HelperLoop {
                 items.names(),
                 Map.of());
         CompletableFuture<?> noted = Threads.supplyAsync(() -> write(begun, setup.dataDir()));
-        for (items.release(); !items.isFinished(); items.release()) {
-            awaitWork(items);
+        items.release();
+        // The next agent sends this to take the retries over. A host that shuts down would otherwise wait for them.
+        Signals.on("TERM", () -> execute(items::stopRetrying));
+        releaseUntil(items, items::hasMadeFirstAttempt);
+        Map<DatumName, RunOutcome> outcomes = items.outcomes();
+        if (!items.isFinished()) {
+            LastAttempt retrying = new LastAttempt(begun.pid(), Duration.ZERO, begun.marks(), begun.items(), outcomes);
+            noted = noted.thenCompose(_ -> Threads.supplyAsync(() -> write(retrying, setup.dataDir())))
+                    .whenComplete((isWritten, _) -> stopRetryingWithoutNote(items, setup.dataDir(), isWritten));
+            releaseUntil(items, items::isFinished);
+            // Whoever has ended the retries is to make an attempt of its own.
+            outcomes = Maps.filterValues(items.outcomes(), RunOutcome.Succeeded.class::isInstance);
         }
-        LastAttempt ended = begun.with(items.outcomes());
+        LastAttempt ended = begun.with(outcomes);
         noted.thenCompose(_ -> Threads.supplyAsync(() -> write(ended, setup.dataDir())))
                 .exceptionally(noThread -> false)
                 .completeOnTimeout(false, NOTE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
@@ -164,6 +185,30 @@ final class HelperLoop {
             }
             return false;
         }
+    }
+
+    private void releaseUntil(HeldItems<ScriptRun> items, BooleanSupplier isDone) throws ErrnoException {
+        while (!isDone.getAsBoolean()) {
+            awaitWork(items);
+            items.release();
+        }
+    }
+
+    /**
+     * Ends the retries as soon as there is no note of them. Without it, the next agent would wait for this helper. If
+     * somebody has emptied data_dir, it would not even find this helper, which could then stop what that agent starts.
+     */
+    private void stopRetryingWithoutNote(HeldItems<ScriptRun> items, Path dataDir, @Nullable Boolean isWritten) {
+        if (!Boolean.TRUE.equals(isWritten)) {
+            execute(items::stopRetrying);
+            return;
+        }
+        Threads.POOL.execute(() -> {
+            while (Files.exists(LastAttempt.file(dataDir))) {
+                Uninterruptibles.sleepUninterruptibly(NOTE_POLL);
+            }
+            execute(items::stopRetrying);
+        });
     }
 
     /** Returns the longest time that one {@code down} of every item can take. */

@@ -15,15 +15,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The note of a script helper whose agent is gone, and which runs each {@code down} one last time. It lies beside the
+ * The note of a script helper whose agent is gone, and which runs each {@code down} without it. It lies beside the
  * helper's lock, and tells {@code bin/after-stop} and {@link FormerHelper} for how long to wait, and for which items.
- * The helper writes it again when it has the outcomes.
+ * The helper writes it again when it has the outcomes of its first attempt, and when it ends its retries.
  *
  * <p>The first line is {@code PID SECONDS MARKS}, and each item has a line of its own. The shell script runs as root
  * and cannot find out where data_dir is, so it reads the first line in the unit's {@code StateDirectory=}. If that is
  * not data_dir, it gets a copy of the line.
  *
- * @param limit the time after which the helper counts as hung
+ * @param limit the time after which the helper counts as hung, or zero if it only retries, for which nobody waits
  * @param marks a regular expression for {@code FLIP_RUN} in the processes that the shell script has to spare
  */
 record LastAttempt(long pid, Duration limit, String marks, List<DatumName> items, Map<DatumName, RunOutcome> outcomes) {

@@ -12,6 +12,7 @@ import flip.systems.event.RunOutcome;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -271,7 +272,7 @@ class ScriptSupervisorTest {
     }
 
     @Test
-    void afterTheAgentsEndTheHelperTriesOnceAndTheNextAgentWaitsForThat() throws IOException {
+    void theNextAgentWaitsForTheHelpersFirstAttempt() throws IOException {
         agent.awaitHelper();
         hold();
         agent.set("down.waits");
@@ -286,8 +287,89 @@ class ScriptSupervisorTest {
             agent.clear("down.waits");
 
             assertThat(sweep.join()).isInstanceOf(RunOutcome.Failed.class);
-            assertThat(agent.journal()).containsExactly(UP, DOWN, "down by agent");
+            // On a busy host, the helper's first retry may come before the next agent has looked.
+            assertThat(agent.journal().stream().distinct()).containsExactly(UP, DOWN, "down by agent");
         }
+    }
+
+    @Test
+    void withoutAnAgentTheHelperRetriesUntilDownSucceedsAndThenExits() throws IOException {
+        agent.awaitHelper();
+        hold();
+        agent.set("down.fails");
+        agent.scripts.close();
+        eventually(() -> agent.journal().size() >= 3 || !isAlive(agent.helperPid()));
+
+        agent.clear("down.fails");
+
+        eventually(() -> !isAlive(agent.helperPid()));
+        assertThat(StartedScripts.in(agent.folder).contains(ITEM)).isFalse();
+    }
+
+    @Test
+    void theNextAgentEndsARetryThatHangsAndTakesTheRetriesOver() throws IOException {
+        agent.write("up.more", DAEMON);
+        leaveHelperInARetryThatHangs();
+        long retry = agent.pidIn("down.pid");
+
+        try (HelperFixture next = new HelperFixture(agent.folder)) {
+            assertThat(next.scripts.isStarted(ITEM)).isTrue();
+            assertThat(next.down().join().reason()).isEqualTo("it is stuck (exit code 1)");
+
+            assertThat(isAlive(agent.helperPid())).isFalse();
+            assertThat(isAlive(retry)).isFalse();
+            assertThat(isAlive(agent.pidIn("daemon.pid"))).isTrue();
+            assertThat(agent.journal()).containsExactly(UP, DOWN, DOWN, "down by agent");
+        }
+    }
+
+    @Test
+    void theReleaseOfTheServiceManagerReportsTheFailureAndLeavesTheRetriesAlone() throws IOException {
+        leaveHelperInARetryThatHangs();
+
+        assertThat(FormerHelper.leftToRetry(agent.folder)
+                        .whenDoneWith(ITEM)
+                        .join()
+                        .map(RunOutcome::reason))
+                .contains("it is stuck (exit code 1)");
+        assertThat(isAlive(agent.helperPid())).isTrue();
+
+        // An operator's flip release makes a new attempt.
+        assertThat(FormerHelper.in(agent.folder).whenDoneWith(ITEM).join()).isEmpty();
+        assertThat(isAlive(agent.helperPid())).isFalse();
+    }
+
+    /** The shutdown of the host would otherwise wait for it. */
+    @Test
+    void aHelperThatOnlyRetriesEndsAtSigterm() throws IOException {
+        leaveHelperInARetryThatHangs();
+        long retry = agent.pidIn("down.pid");
+
+        agent.signalHelper("TERM");
+
+        eventually(() -> !isAlive(agent.helperPid()) && !isAlive(retry));
+    }
+
+    /** The next agent could not find this helper, which might stop what that agent has started. */
+    @Test
+    void theRetriesEndWhenTheNoteIsDeleted() throws IOException {
+        leaveHelperInARetryThatHangs();
+
+        eventually(() ->
+                LastAttempt.read(agent.folder).filter(it -> it.limit().isZero()).isPresent());
+        Files.delete(LastAttempt.file(agent.folder));
+
+        eventually(() -> !isAlive(agent.helperPid()));
+    }
+
+    /** The first {@code down} fails, the second one hangs, and later ones fail again. */
+    private void leaveHelperInARetryThatHangs() throws IOException {
+        agent.awaitHelper();
+        hold();
+        agent.set("down.fails");
+        agent.write("down.more", "case $(wc -l <journal) in 2) : >down.waits ;; 3) rm down.waits ;; esac");
+        agent.scripts.close();
+        agent.awaitJournal(UP, DOWN, DOWN);
     }
 
     @Test
@@ -313,12 +395,11 @@ class ScriptSupervisorTest {
     void theOutcomeOfTheLastAttemptCountsOnce() throws IOException {
         agent.awaitHelper();
         hold();
-        agent.set("down.fails");
 
         agent.scripts.close();
 
-        assertThat(FormerHelper.in(agent.folder).whenDoneWith(ITEM).join().map(RunOutcome::reason))
-                .contains("it is stuck (exit code 1)");
+        assertThat(FormerHelper.in(agent.folder).whenDoneWith(ITEM).join())
+                .containsInstanceOf(RunOutcome.Succeeded.class);
         assertThat(FormerHelper.in(agent.folder).whenDoneWith(ITEM).join()).isEmpty();
     }
 
