@@ -45,6 +45,21 @@ class SimScriptHelperTest {
         assertThat(holders()).containsExactly("b");
     }
 
+    /** The helper repeats at once a {@code down} that was running when it saw the lease end. */
+    @Test
+    void theAgentStopsBlockingTheTakeoverAsSoonAsTheHelpersRetryHasSucceeded() {
+        long runs = a.scripts().count();
+        a.scripts().breakDown(SCRIPTS, false);
+        sim.part("a", "bc", true);
+        sim.until(() -> a.scripts().count() > runs);
+
+        a.scripts().repair();
+        sim.run(200);
+
+        assertThat(holders()).isEmpty();
+        assertThat(a.node().orElseThrow().blocksTakeover()).isFalse();
+    }
+
     /** The second failure is followed by a pause that outlasts the guard, unless the end of the lease cuts it short. */
     @ParameterizedTest
     @ValueSource(longs = {200, 1_300})

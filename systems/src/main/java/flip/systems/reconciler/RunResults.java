@@ -186,6 +186,9 @@ final class RunResults {
     /** Releases a step that may be gone, and no other. The plan decides whether it is acquired again. */
     void lost(Moment now, DatumName name, Step step, String reason) {
         endLingering(now, name, reason);
+        if (step == Step.SCRIPTS) {
+            joinRetryOfHelper(now, name);
+        }
         holdings.findAlive(name, step).ifPresent(holding -> {
             publish(new Notice.Generic(Notice.Code.DATUM_LOST, name + " is lost: " + reason)
                     .with("system", name.system())
@@ -194,6 +197,19 @@ final class RunResults {
             holding.markDamaged();
             trigger.ended(name);
         });
+    }
+
+    /**
+     * The script helper has begun to repeat a {@code down} that has failed. Our own retry joins that run, or this
+     * server would go on blocking the takeover for the rest of its delay, although the datum has stopped.
+     */
+    private void joinRetryOfHelper(Moment now, DatumName name) {
+        for (Holding holding : holdings.steps(name)) {
+            if (holding.step() == Step.SCRIPTS && holding.downFailures() > 0 && !holding.isRunning()) {
+                holding.hurry(now);
+                trigger.change();
+            }
+        }
     }
 
     private void endLingering(Moment now, DatumName name, String reason) {
