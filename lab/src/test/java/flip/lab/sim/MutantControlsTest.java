@@ -274,7 +274,7 @@ class MutantControlsTest {
                                 "isPreferred && isReadyBeside(first, owner)",
                                 "isPreferred"),
                         () -> SMALL.always(Fault.UNFIT),
-                        22),
+                        5),
                 of(
                         "a persistent state that is written only once",
                         Mutant.of("flip.systems.Node", "-> persist(persist, world);", """

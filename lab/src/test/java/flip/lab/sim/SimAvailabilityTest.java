@@ -792,6 +792,8 @@ public class SimAvailabilityTest {
     /** Each lost lease retries the broken script at once, so five failures and a pause of 16 s take only 6 s. */
     private static Stage releaseFailsInQuickSuccession() {
         Stage stage = new Stage(SimFixture.simConfig(3, 1, TIMING, "x"));
+        // A helper would add retries of its own, and the pause would reach its upper limit.
+        stage.a.failScriptHelper(false, Duration.ofHours(1).toNanos());
         stage.breakScripts(stage.a);
         for (int left = 4; left > 0; left--) {
             stage.sim.part("abc", "abc", true);
