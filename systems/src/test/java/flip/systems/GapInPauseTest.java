@@ -12,6 +12,7 @@ import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
+import flip.systems.catalog.Verb;
 import flip.systems.event.Event;
 import flip.systems.event.Run;
 import java.util.List;
@@ -178,6 +179,21 @@ class GapInPauseTest {
 
         assertThat(cluster.runs("a")).containsExactly("down x", "alive x");
         assertThat(all.testNode("a").runs).extracting(Run::step).containsOnly(Step.DRIVER);
+    }
+
+    @Test
+    void theAddressOfAFinishedJobIsTakenBackWithoutIt() {
+        operate(ADDRESS, JOB);
+        all.testNode("a").step(new Event.Finished("ip", "x"));
+        cluster.pause();
+
+        cut("a");
+        heal();
+
+        assertThat(all.testNode("a").runs)
+                .filteredOn(it -> it.verb() == Verb.ALIVE)
+                .extracting(Run::step)
+                .containsExactly(Step.DRIVER);
     }
 
     @Test

@@ -375,7 +375,8 @@ final class Acquirer {
             ImmutableSortedMap<ServerId, MemberStatus> members) {}
 
     private boolean mayStart(PlacedGroup placed, Context context) {
-        if (!pausedHoldings.allows(placed)) {
+        if (!pausedHoldings.allows(
+                placed, () -> next(placed).map(it -> it.resourceAgent().step()))) {
             return false;
         }
         // This must be called even if another condition fails, because it also keeps the clock of handover_timeout.

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 
 /**
  * The data that this server has held during the present pause, and that it may therefore take back.
@@ -26,18 +27,22 @@ import java.util.TreeSet;
  * <ul>
  *   <li>The pause has lasted ever since this server held the group. Otherwise another server may have had it, and a
  *       pause runs no fence that would stop that server.
- *   <li>The operator has not taken over: no datum of the group was removed by hand, has failed, has finished or has new
- *       settings.
+ *   <li>The operator has not taken over: no datum of the group was removed by hand, has failed or has new settings.
  *   <li>No {@code alive} script of the user would have to run. flip cannot see that the operator has stopped such a
  *       service and started it on another server, so it would start a second copy.
  *   <li>No other machine answers for the address, because the operator may have put it there by hand.
  * </ul>
+ *
+ * <p>A job that had finished is not started again, but the address in front of it is taken back.
  */
 final class PausedHoldings {
     private final DesiredState desiredState;
     private final Holdings holdings;
     private final List<Action> actions;
     private final Map<DatumName, ConfiguredDatum> held = new TreeMap<>();
+
+    /** Those of them whose job had finished. */
+    private final Set<DatumName> finished = new TreeSet<>();
 
     /** Data for which a probe was sent since they were released, under the present lease. */
     private final Set<DatumName> probed = new TreeSet<>();
@@ -56,6 +61,7 @@ final class PausedHoldings {
         Plan plan = desiredState.plan();
         if (!desiredState.isPaused() || !isNoRevisionMissed(before, plan)) {
             held.clear();
+            finished.clear();
             forgetProbes();
         }
         if (desiredState.isPaused()) {
@@ -63,7 +69,7 @@ final class PausedHoldings {
                     .filter(it -> it.position() == 0 && holdings.state(it.name()) == HoldingState.ALIVE)
                     .forEach(it -> held.put(it.name(), it.configuredDatum()));
             held.values().removeIf(it -> plan.find(it.name()).isEmpty() || plan.isOutdated(it));
-            holdings.all().stream().filter(Holding::isFinished).forEach(it -> giveUp(it.name()));
+            holdings.all().stream().filter(Holding::isFinished).forEach(it -> finished.add(it.name()));
         }
     }
 
@@ -85,7 +91,9 @@ final class PausedHoldings {
     /** Notes that a job has ended by itself, which may be long before a pause. */
     void finished(DatumName name) {
         holdings.findAlive(name, Step.JOB).ifPresent(Holding::markFinished);
-        giveUp(name);
+        if (desiredState.isPaused()) {
+            finished.add(name);
+        }
     }
 
     /** Checks all data, and sends the probes that are due. */
@@ -140,13 +148,17 @@ final class PausedHoldings {
     }
 
     /** Returns whether the next step of a group may be acquired, as far as a pause is concerned. */
-    boolean allows(PlacedGroup placed) {
-        return !desiredState.isPaused()
-                || placed.configuredData().stream()
-                        .map(ConfiguredDatum::name)
-                        .allMatch(name -> held.containsKey(name)
-                                && (isOnHost(name) || free.contains(name))
-                                && !needsOwnAlive(placed, name));
+    boolean allows(PlacedGroup placed, Supplier<Optional<Step>> next) {
+        if (!desiredState.isPaused()) {
+            return true;
+        }
+        boolean isJobNext = next.get().equals(Optional.of(Step.JOB));
+        return placed.configuredData().stream()
+                .map(ConfiguredDatum::name)
+                .allMatch(name -> held.containsKey(name)
+                        && (isOnHost(name) || free.contains(name))
+                        && !needsOwnAlive(placed, name)
+                        && !(isJobNext && finished.contains(name)));
     }
 
     private boolean needsOwnAlive(PlacedGroup placed, DatumName name) {
