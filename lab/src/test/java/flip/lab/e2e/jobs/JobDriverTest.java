@@ -184,6 +184,26 @@ class JobDriverTest {
         assertThat(processes).noneMatch(ProcessHandle::isAlive);
     }
 
+    /** Otherwise the agent would start that job again during a pause. */
+    @Test
+    void aJobThatHasEndedWhileTheDriverStalledPastItsLeaseIsReported() throws IOException {
+        DriverSession driver = start(joinCgroup() + "; echo $$ >driver");
+        run(driver, "job", "echo $$ >new; mv new job; until [ -e go ]; do sleep 0.01; done");
+        ProcessHandle job = process("job");
+        driver.renew("s", Duration.ofSeconds(2));
+        driver.ask("clock");
+
+        Command.run("kill", "-STOP", awaitText("driver"));
+        Files.createFile(folder.resolve("go"));
+        await().atMost(DriverSession.TIMEOUT)
+                .until(() -> Files.readString(Path.of("/proc/" + job.pid() + "/stat"))
+                        .contains(") Z "));
+        Command.run("sh", "-c", "sleep 2; kill -CONT " + awaitText("driver"));
+
+        assertThat(driver.next()).isEqualTo("finished s job the job ended with exit code 0");
+        assertThat(driver.next()).isEqualTo("released s");
+    }
+
     /** In a namespace whose process ids the test chooses. */
     @Test
     void aProcessThatGotTheIdOfAnEndedJobIsNotKilledWithItsOrphans() throws IOException {

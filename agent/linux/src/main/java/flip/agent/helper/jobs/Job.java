@@ -125,7 +125,9 @@ final class Job {
         if (phase == Phase.RUNNING && (exited || isUnwanted())) {
             phase = Phase.ENDING;
             termDue = true;
-            if (!isUnwanted()) {
+            // A job that has ended during a stall has had no signal from flip, and must stay stopped in a pause. The
+            // exit code of `flip elect` must still tell that the lease was lost.
+            if (exited && downRequests.isEmpty() && !(unleased && request.wantsExitCode())) {
                 reportExit(processes().status().orElseThrow());
             }
         }
