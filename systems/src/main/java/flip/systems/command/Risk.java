@@ -135,7 +135,7 @@ public record Risk(Kind kind, String subject, String part) {
         Map<String, Entry> added = new TreeMap<>();
         for (SystemSpec system : next.systems().values()) {
             SystemSpec was = before.systems().get(system.name());
-            Map<String, Datum> known = was == null ? Map.of() : data(was);
+            Map<String, Datum> known = was == null ? new TreeMap<>() : data(was);
             system.data()
                     .filter(it -> !known.containsKey(it.id()))
                     .forEach(it -> added.put(withoutPrefixLength(it), new Entry(system, it)));
