@@ -190,6 +190,18 @@ class ConfigCommandTest {
     }
 
     @Test
+    void aSecondSaveKeepsTheCopyOfWhatTheFirstHasReplaced() throws Exception {
+        String edited = SYSTEM.formatted("").replaceFirst("\\{", "{\"ping_timeout\": 9000, ");
+        Files.writeString(file, edited);
+
+        assertThat(run(SYSTEM.formatted(""), "--save")).isZero();
+        assertThat(run(SYSTEM.formatted(""), "--save")).isZero();
+
+        assertThat(file).content().doesNotContain("9000");
+        assertThat(file.resolveSibling("flip.json.old")).hasContent(edited);
+    }
+
+    @Test
     void aWordWithAnAtSignNamesNoFile() throws Exception {
         assertThat(config("", "@" + file)).isEqualTo(ExitCode.USAGE);
         assertThat(said.toString()).contains("@" + file).doesNotContain("sixteen");

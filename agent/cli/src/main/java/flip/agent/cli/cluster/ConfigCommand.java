@@ -126,6 +126,11 @@ final class ConfigCommand implements Callable<Integer> {
             requireSameDataDir(old, text, report);
             requireSameId(old, text, report);
             confirmPrograms(old, ApiJson.write(report.configuration()));
+            if (text.equals(old) && secrets.isEmpty()) {
+                // A second save would otherwise replace the copy that has the edits which the first one has removed.
+                String message = file + " matches the active configuration";
+                return query.print(Map.of("message", message, "undo", ""), List.of(message));
+            }
             Path real = file.toRealPath();
             before = real.resolveSibling(real.getFileName() + ".old");
             // A later chmod of the file would miss the copy, so that is private from the start.
