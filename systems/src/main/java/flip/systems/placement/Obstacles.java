@@ -171,7 +171,7 @@ public final class Obstacles {
     private static Optional<String> ofStandby(
             SystemSpec spec, View view, HealthCondition health, List<ServerId> owners) {
         if (health.fitness() == Fitness.FALLING) {
-            return Optional.of("not known to be healthy");
+            return Optional.of("showing the first signs of a fault");
         }
         if (spec.hasSinglePrimary() && health.role() == ServiceRole.PRIMARY) {
             return Optional.of("a second primary");

@@ -199,7 +199,7 @@ public final class OrderCommands {
                         + " resume`, flip moves nothing and runs none of your `alive` scripts, on any server. Health checks go on.",
                 "A server that is stopped or loses its lease still releases what it holds, and runs `down` to do so."
                         + " When its lease is back, it takes back its addresses, and the jobs and units that were"
-                        + " running. A system with your own `alive` waits until you resume."
+                        + " running. A system with your own `alive` waits until the pause ends."
             },
             footer = {"  flip pause --for 15m --reason 'new nginx'"})
     static final class Pause implements Callable<Integer> {

@@ -17,7 +17,7 @@ import picocli.CommandLine.Mixin;
                     + " on this server, and so does the cluster key, unless it has been replaced with `flip key`.",
             "The cluster's settings are applied to all servers only if the file's `version` is higher than"
                     + " the active one. Nobody is asked, even if the change removes something, but a file that"
-                    + " weakens the protection against split brain is refused, and needs `flip apply`. If the file"
+                    + " weakens the protection against split brain is refused, and needs `flip apply --force`. If the file"
                     + " differs but its `version` is not higher, the exit code is 2, and you need `flip apply`."
         },
         footer = {"  flip reload"})

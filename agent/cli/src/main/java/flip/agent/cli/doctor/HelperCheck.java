@@ -12,8 +12,6 @@ import java.util.List;
 /** Checks that the helper can work on this host: native library and raw sockets. */
 final class HelperCheck {
     private static final String NAME = "helper";
-    private static final String LEASE_REMEDY =
-            "repair what its log names after \"no kernel leases on this host\", such as a missing nft or CAP_NET_ADMIN, and restart the agent";
 
     private HelperCheck() {}
 
@@ -39,8 +37,7 @@ final class HelperCheck {
         return problems.stream()
                 .filter(it ->
                         it.code() == ProblemCode.PRIVILEGE_MISSING || it.code() == ProblemCode.KERNEL_LEASE_MISSING)
-                .map(it -> Finding.fail(
-                        "agent", it.message(), it.code() == ProblemCode.PRIVILEGE_MISSING ? it.remedy() : LEASE_REMEDY))
+                .map(it -> Finding.fail("agent", it.message(), it.remedy()))
                 .toList();
     }
 

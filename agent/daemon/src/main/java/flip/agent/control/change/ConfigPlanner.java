@@ -104,10 +104,10 @@ public final class ConfigPlanner {
     private static String remedy(Trigger trigger) {
         return switch (trigger) {
             case START -> "An agent does not apply such a change when it starts. If you want it, run `flip apply`";
-            case RELOAD -> "A reload does not apply such a change. If you want it, run `flip apply`";
+            case RELOAD -> "A reload does not apply such a change. If you want it, run `flip apply --force`";
             case APPLY, FORCE ->
                 "The file may be outdated: `flip config --diff=FILE` compares it with the active configuration."
-                        + " If you want this change, add --force";
+                        + " To keep what it lacks, run `flip config --save` and repeat your edit. If you want this change, add --force";
         };
     }
 

@@ -445,7 +445,7 @@ final class ProblemTexts {
                         .withRemedy(
                                 isSystem(finding, SystemSpec::hasOwnAlive)
                                         ? "flip runs no `alive` script of yours in maintenance mode. If you have started the"
-                                                + " service by hand on another server, stop it there. Then run `flip resume`."
+                                                + " service by hand on another server, stop it there, or tell flip with `flip move`. Then run `flip resume`."
                                         : "Run `flip resume`, because flip starts nothing in maintenance mode.");
             case RELEASE ->
                 ofDatum(finding, where + finding.others().get(0) + " has not released it")
