@@ -37,7 +37,6 @@
          Three checks of style go against ours: long templates have names, a control runs a test on a mutant,
          and a parameterized test takes a private record. -->
     <error.prone.argument>-Xplugin:ErrorProne -Xep:ByteBufferBackingArray:OFF -Xep:InlineFormatString:OFF -Xep:JUnitMethodInvoked:OFF -Xep:ExposedPrivateType:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=org.junit.jupiter.api.io.TempDir</error.prone.argument>
-    <surefire.forkedProcessTimeoutInSeconds>5400</surefire.forkedProcessTimeoutInSeconds>
 
     <!-- The JUnit tags of bin/test. The profiles "all", "extras" and "long" select the other tiers. -->
     <excludedGroups>slow,extras,long</excludedGroups>
