@@ -11,6 +11,8 @@ import flip.lab.e2e.Laboratory;
 import flip.lab.e2e.Repository;
 import flip.lab.e2e.fixture.NeedsNamespaces;
 import flip.lab.e2e.fixture.Packages;
+import flip.lab.e2e.fixture.Shell;
+import flip.lab.e2e.fixture.SshLogins;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,15 +29,16 @@ import org.junit.jupiter.api.Test;
 
 /**
  * The way of README.md from nothing to a running cluster, and the loss of one server. The commands run as they stand
- * there, on servers with a root file system each. Only what needs a real host is replaced: {@code ssh} and {@code scp}
- * reach a server without a login, and {@code systemctl} starts what the unit names. The account of the witness is a
- * folder that both servers see. {@link WitnessGuideTest} has a real one.
+ * there, on servers with a root file system each. Only what needs a real host is replaced: the operator's {@code ssh}
+ * and {@code scp} reach a server without a login, and {@code systemctl} starts what the unit names. The witness is an
+ * account behind a real sshd.
  */
 @NeedsNamespaces
 class ReadmeTest {
     private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(3);
     private static final Duration QUESTION_PERIOD = Duration.ofMillis(5);
 
+    private static final String WITNESS_IP = "192.0.2.10";
     private static final String MAKE_PACKAGE = "bin/package deb\n";
 
     private static final Pattern BLOCK = Pattern.compile("```(?:sh|json)?\n(.*?)```", Pattern.DOTALL);
@@ -52,7 +55,6 @@ class ReadmeTest {
             mkdir upper work root &&
             mount -t overlay lab -o lowerdir=/,upperdir=upper,workdir=work root &&
             for each in proc sys dev; do mount --rbind "/$each" "root/$each" || exit; done &&
-            mkdir root/witness && mount --bind ../witness root/witness &&
             exec chroot root sh -c 'echo booted; exec sleep infinity'
             """;
 
@@ -69,13 +71,6 @@ class ReadmeTest {
             case $1 in -*) options=$1 && shift ;; esac
             to=${2#root@}
             cp $options "$1" "/proc/$(cat "${0%/*}/${to%%:*}")/root${to#*:}"
-            """;
-
-    /** The {@code ssh} of a server. Its last argument is the request to the witness. */
-    private static final String SSH_TO_WITNESS = """
-            #!/bin/sh
-            for request; do :; done
-            cd /witness && SSH_ORIGINAL_COMMAND=$request exec sh /usr/share/flip/scripts/lib/witness_claim.sh
             """;
 
     private static final String SYSTEMCTL = """
@@ -101,20 +96,24 @@ class ReadmeTest {
         folder = Repository.newScratch("readme");
         Files.createSymbolicLink(
                 folder.resolve("bin"), Repository.root().resolve("bin").toRealPath());
-        Files.createDirectory(folder.resolve("witness"));
         Files.createDirectory(folder.resolve("instead"));
         program(folder.resolve("instead/ssh"), SSH);
         program(folder.resolve("instead/scp"), SCP);
-        lab = Laboratory.open(List.copyOf(servers.keySet()), List.of(address), QUESTION_PERIOD);
+        Map<String, String> hosts = new TreeMap<>(servers);
+        hosts.put("nas", WITNESS_IP);
+        lab = Laboratory.open(List.copyOf(hosts.keySet()), List.of(address), QUESTION_PERIOD);
         lab.hosts().client().namespace().ip("address", "add", "10.0.0.254/24", "dev", "eth0");
-        for (Map.Entry<String, String> server : servers.entrySet()) {
-            boot(server.getKey(), server.getValue());
+        for (Map.Entry<String, String> host : hosts.entrySet()) {
+            boot(host.getKey(), host.getValue());
         }
+        SshLogins.allow(servers.values().stream().map(this::shell).toList(), shell(WITNESS_IP));
     }
 
     private void boot(String name, String ip) throws IOException {
         Host host = lab.host(name);
         host.namespace().ip("address", "add", ip + "/24", "dev", Host.INTERFACE);
+        String otherSubnet = ip.equals(WITNESS_IP) ? "10.0.0.0/24" : "192.0.2.0/24";
+        host.namespace().ip("route", "add", otherSubnet, "dev", Host.INTERFACE, "src", ip);
         Path disk = Files.createDirectory(folder.resolve(name));
         Daemon machine = Daemon.start(
                 host,
@@ -126,7 +125,6 @@ class ReadmeTest {
                 .isTrue();
         Files.writeString(folder.resolve("instead").resolve(ip), machine.pid() + "\n");
         program(Path.of("/proc", machine.pid() + "/root", "usr/bin/systemctl"), SYSTEMCTL);
-        program(Path.of("/proc", machine.pid() + "/root", "usr/bin/ssh"), SSH_TO_WITNESS);
     }
 
     @AfterEach
@@ -153,10 +151,8 @@ class ReadmeTest {
                         steps.get(2),
                         "flip doctor --test-alert",
                         "systemctl enable --now flip");
-        assertThat(steps.get(1)).startsWith("flip witness ");
-        run(web1 + "install -m 600 /dev/null /etc/flip/witness_ssh.conf");
-        // The stand-in for scp finds the other server from the operator's machine only.
-        run(steps.get(2).replace(" /etc/flip ", " /proc/$(cat instead/" + servers.get("web1") + ")/root/etc/flip "));
+        assertThat(run(web1 + steps.get(1))).contains("is ready as the witness");
+        run(web1 + steps.get(2));
         // There is no mail server here. YearTest has one.
         onEachServer(block("Set it up", 3).replace(" --test-alert", ""));
 
@@ -174,9 +170,14 @@ class ReadmeTest {
         awaitAnswer(host -> !host.equals(owner));
     }
 
-    private void onEachServer(String commands) throws IOException {
-        Files.writeString(folder.resolve("commands"), commands);
-        servers.values().forEach(ip -> run("ssh root@" + ip + " 'cat >/run/commands; sh -e /run/commands' <commands"));
+    private void onEachServer(String commands) {
+        servers.values().forEach(ip -> shell(ip).run(commands));
+    }
+
+    private Shell shell(String ip) {
+        return commands -> run("ssh root@%s 'cat >/run/commands; sh -e /run/commands' <<'END'\n%s\nEND"
+                        .formatted(ip, commands))
+                .strip();
     }
 
     /** Waits until a matching server answers under the address. */
