@@ -1,7 +1,6 @@
 package flip.lab.e2e.install;
 
 import static flip.lab.e2e.fixture.Packages.NEXT_VERSION;
-import static flip.lab.e2e.fixture.Packages.PREVIOUS_VERSION;
 import static flip.lab.e2e.fixture.Packages.VERSION;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,6 +10,7 @@ import flip.lab.e2e.Repository;
 import flip.lab.e2e.fixture.Guide;
 import flip.lab.e2e.fixture.NeedsNamespaces;
 import flip.lab.e2e.fixture.Packages;
+import flip.lab.e2e.fixture.Release;
 import flip.lab.e2e.fixture.SystemdHost;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,7 +28,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * stand-in, and Debian's {@code rpm} takes the place of {@code dnf}. The witness is the gateway, because
  * {@code WitnessGuideTest} has the stores.
  */
-@Tag("long")
 @NeedsNamespaces
 class PackagesTest {
     private static final String FOLDER = "/run/example";
@@ -95,11 +94,12 @@ class PackagesTest {
     }
 
     @Test
+    @Tag("long")
     void theDebIsInstalledUpgradedTakenBackAndPurged() throws IOException {
         install(".deb", Packages::deb);
         upgrade(".deb");
 
-        upgradeGuide().follow("Go back");
+        upgradeGuide(VERSION).follow("Go back");
         assertAllRun(VERSION);
 
         web1.run("systemctl kill --signal=KILL flip"); // A crash leaves more than a stop.
@@ -109,13 +109,24 @@ class PackagesTest {
 
     @Test
     void aPairOfThePreviousReleaseIsUpgradedAndTakenBackWithItsHistory() throws IOException {
-        Path previous = Packages.previousDeb();
+        upgradeAndGoBack(Release.PREVIOUS);
+    }
+
+    @Test
+    @Tag("long")
+    void soIsAPairOfTheOldestReleaseThatCanBeUpgraded() throws IOException {
+        upgradeAndGoBack(Release.OLDEST_UPGRADABLE);
+    }
+
+    /** This build gets a higher version, because it keeps that of the previous release until it is released itself. */
+    private void upgradeAndGoBack(Release release) throws IOException {
+        Path previous = release.deb();
         for (SystemdHost host : servers) {
             host.run("mkdir " + FOLDER);
-            Command.run("cp", previous.toString(), Packages.deb().toString(), rootOf(host) + FOLDER);
+            Command.run("cp", previous.toString(), Packages.deb(NEXT_VERSION).toString(), rootOf(host) + FOLDER);
         }
         guide("start/install.md")
-                .replace(Packages.packageVersion(VERSION), PREVIOUS_VERSION)
+                .replace(Packages.packageVersion(VERSION), Packages.packageVersion(release.version()))
                 .follow("Install the .deb");
         // The many starts of Java would make agents with the default timings lose their leases on a busy machine.
         startCluster(guide("guides/witness.md").replace("flip init ", "flip init --profile vm "));
@@ -123,18 +134,18 @@ class PackagesTest {
         web1.run("flip data add ip 10.0.0.51");
         assertThatEachServerCanTakeEverything();
         String configuration = web1.run("flip config");
-        Guide upgrade = guide("guides/upgrade.md");
+        Guide upgrade = upgradeGuide(release.version());
         List<String> eventsBefore = events(web1);
 
         upgrade.replace("# on web2, web1", "# on web2").follow("Upgrade the .deb");
 
-        assertRuns(web1, PREVIOUS_VERSION);
-        assertRuns(web2, VERSION);
+        assertRuns(web1, release.version());
+        assertRuns(web2, NEXT_VERSION);
         assertThatEachServerCanTakeEverything();
 
         upgrade.replace("# on web2, web1", "# on web1").follow("Upgrade the .deb");
 
-        assertAllRun(VERSION);
+        assertAllRun(NEXT_VERSION);
         assertThat(web1.run("flip config")).isEqualTo(configuration);
         assertThat(events(web1)).startsWith(eventsBefore.toArray(String[]::new));
         assertThatEachServerCanTakeEverything();
@@ -142,13 +153,13 @@ class PackagesTest {
 
         upgrade.replace("# on web1, web2", "# on web1").follow("Go back");
 
-        assertRuns(web1, PREVIOUS_VERSION);
-        assertRuns(web2, VERSION);
+        assertRuns(web1, release.version());
+        assertRuns(web2, NEXT_VERSION);
         assertThatEachServerCanTakeEverything();
 
         upgrade.replace("# on web1, web2", "# on web2").follow("Go back");
 
-        assertAllRun(PREVIOUS_VERSION);
+        assertAllRun(release.version());
         assertThat(web1.run("flip config")).isEqualTo(configuration);
         assertThat(events(web1)).startsWith(eventsAfter.toArray(String[]::new));
         assertThatEachServerCanTakeEverything();
@@ -204,6 +215,7 @@ class PackagesTest {
     }
 
     @Test
+    @Tag("long")
     void theRpmIsInstalledUpgradedAndRemoved() throws IOException {
         install(".rpm", Packages::rpm);
         upgrade(".rpm");
@@ -213,6 +225,7 @@ class PackagesTest {
     }
 
     @Test
+    @Tag("long")
     void theArchiveRunsAClusterWithoutAnInstalledJava() throws IOException {
         for (SystemdHost host : servers) {
             host.run("mount -t tmpfs none /usr/lib/jvm; ! java -version");
@@ -229,6 +242,7 @@ class PackagesTest {
     }
 
     @Test
+    @Tag("long")
     void theDebStartsOnlyAnAgentThatRanAlsoAfterAFailedUpgrade() throws IOException {
         install(".deb", Packages::deb);
         String next = FOLDER + "/" + Packages.deb(NEXT_VERSION).getFileName();
@@ -251,6 +265,7 @@ class PackagesTest {
     }
 
     @Test
+    @Tag("long")
     void anUpgradeWithoutAJavaForItLeavesTheAgentRunning() throws IOException {
         install(".deb", Packages::deb);
         String upgrade = "dpkg -i " + FOLDER + "/" + Packages.deb(NEXT_VERSION).getFileName();
@@ -268,6 +283,7 @@ class PackagesTest {
     }
 
     @Test
+    @Tag("long")
     void removingTheDebStopsTheAgentAndKeepsItsFilesAndGuardedAddresses() throws IOException {
         install(".deb", Packages::deb);
         web2.run("nft 'table inet flip_00_leases { set guarded4 { type ipv4_addr; elements = { 10.0.0.51 }; }; }'");
@@ -289,6 +305,7 @@ class PackagesTest {
     }
 
     @Test
+    @Tag("long")
     void aPurgeDeletesOnlyWhatFlipWrote() {
         Command.run("cp", Packages.deb().toString(), rootOf(web1) + "/run/example.deb");
         String own = "/etc/default/flip /etc/flip/alert_mail.conf /etc/flip/scripts/promote"
@@ -309,6 +326,7 @@ class PackagesTest {
     }
 
     @Test
+    @Tag("long")
     void aClusterThatIsHardenedAsDoctorSuggestsFailsOver() throws IOException {
         install(".deb", Packages::deb);
         assertThat(web1.run("flip doctor")).contains("/usr/share/flip/hardened.conf");
@@ -363,7 +381,7 @@ class PackagesTest {
     private void upgrade(String format) throws IOException {
         String file = web1.run("cat /etc/flip/flip.json");
 
-        upgradeGuide().follow("Upgrade the " + format);
+        upgradeGuide(VERSION).follow("Upgrade the " + format);
 
         assertAllRun(NEXT_VERSION);
         web1.run("! grep -F .jsa /proc/$(" + AGENT
@@ -405,12 +423,12 @@ class PackagesTest {
                 .contains("flip_build_info{version=\"" + version + "\"}", "jvm_memory");
     }
 
-    /** The guide upgrades the previous release to this one. The test upgrades this build to a later one instead. */
-    private Guide upgradeGuide() throws IOException {
+    /** The guide upgrades the oldest release to this one. The test upgrades that version to a later build instead. */
+    private Guide upgradeGuide(String from) throws IOException {
         return guide("guides/upgrade.md")
                 .replace(VERSION + "-linux", NEXT_VERSION + "-linux")
                 .replace(Packages.packageVersion(VERSION), Packages.packageVersion(NEXT_VERSION))
-                .replace(PREVIOUS_VERSION, Packages.packageVersion(VERSION));
+                .replace(Release.OLDEST_UPGRADABLE.version(), Packages.packageVersion(from));
     }
 
     private Guide guide(String page) throws IOException {
