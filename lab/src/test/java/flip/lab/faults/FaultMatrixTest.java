@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flip.lab.e2e.Timings;
 import flip.lab.e2e.fixture.NeedsNamespaces;
 import java.util.SplittableRandom;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -14,7 +13,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  * checked. Nothing may be on two servers, and in the end everything must be as it was.
  */
 @NeedsNamespaces
-@Tag("extras")
 class FaultMatrixTest {
     private static final Scale SCALE =
             new Scale(Timings.TOLERANT, Timings.TOLERANT, Scale.QUICK.lossLength(), Scale.WHOLE.noticed());

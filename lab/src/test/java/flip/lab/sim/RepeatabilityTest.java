@@ -15,7 +15,6 @@ class RepeatabilityTest {
     private static final Swarm SWARM = Swarm.ALL.chaos(24);
 
     @Test
-    @Tag("extras")
     void theSameSeedGivesTheSameTraceAndOtherSeedsGiveOthers() {
         Set<Long> traces = new HashSet<>();
         for (long seed = 1; seed <= 3; seed++) {

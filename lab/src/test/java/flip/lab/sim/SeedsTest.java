@@ -64,7 +64,7 @@ class SeedsTest {
     /** Seeds of fresh campaigns that found a wait which the checker of I21 did not know. */
     @ParameterizedTest
     @CsvSource({"316833513942, false, FLAP_DAMPING", "979193486815, true, CONFIG_NOT_FETCHED"})
-    @Tag("long")
+    @Tag("slow")
     void aStoredSeedWaitsNoLongerThanItsKnownOutage(long seed, boolean hasStore, KnownOutage wait) {
         Report report = Seed.run(seed, hasStore ? SWARM.withStore() : SWARM);
 
@@ -88,21 +88,21 @@ class SeedsTest {
                 1041395852050L,
                 1041395852074L
             })
-    @Tag("extras")
+    @Tag("slow")
     void aStoredSeedReportsItsFailoversTruly(long seed) {
         assertNoViolation(run(SWARM, LongStream.of(seed)), "");
     }
 
     @ParameterizedTest
     @ValueSource(longs = {60869040271L, 60869040314L})
-    @Tag("extras")
+    @Tag("slow")
     void aStoredSeedOfAPairReportsItsFailoversTruly(long seed) {
         assertNoViolation(run(SWARM.withStore(), LongStream.of(seed)), " --witness store");
     }
 
     /** The gateway answers no pings, both servers have won, and the one that served last returns without its state. */
     @Test
-    @Tag("extras")
+    @Tag("slow")
     void aServerDoesNotWaitForAPeerThatHasStartedAfresh() {
         assertNoViolation(run(SWARM.withGateway(), LongStream.of(638358718219L)), " --witness gateway");
     }
@@ -129,7 +129,7 @@ class SeedsTest {
     }
 
     @Test
-    @Tag("extras")
+    @Tag("slow")
     void fixedSeedsWithLingerViolateNoInvariant() {
         assertNoViolation(run(LINGERING, LongStream.of(8, 149)), LINGERING_OPTIONS);
     }
@@ -192,7 +192,7 @@ class SeedsTest {
         "108190008, gateway, LATE_CLAIM_IN_PAUSE",
         "7035, store, NON_VOTERS_NEVER_TALK"
     })
-    @Tag("extras")
+    @Tag("slow")
     void aStoredSeedShowsItsKnownMisforecast(long seed, String witness, KnownMisforecast mistake) {
         ForecastTrial trial = new ForecastTrial(seed, forecasts(witness), new Trace());
 
@@ -210,7 +210,7 @@ class SeedsTest {
         "7067, ' --witness gateway'",
         "397009708867, ' --witness store'"
     })
-    @Tag("extras")
+    @Tag("slow")
     void theForecastsOfAStoredSeedComeTrue(long seed, String witness) {
         assertNoViolation(run(forecasts(witness), LongStream.of(seed)), " --forecasts" + witness);
     }

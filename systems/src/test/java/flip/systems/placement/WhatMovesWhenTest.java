@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The table "What moves when" of docs/reference/configuration.md, each row for a thousand random clusters. */
-@Tag("extras")
+@Tag("slow")
 class WhatMovesWhenTest {
     private static final int SEEDS = 1_000;
 

@@ -19,7 +19,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * A pair with a witness runs two workers under a real systemd, with the default guard time. The workers ignore TERM and
  * have {@code Restart=always}. After each test, {@link UnitHosts} checks that none has ever run on both servers.
  */
-@Tag("long")
 @NeedsNamespaces
 @EnabledIfSystemProperty(named = "user.name", matches = "root")
 class UnitFailoverTest {
@@ -51,6 +50,7 @@ class UnitFailoverTest {
     }
 
     @Test
+    @Tag("long")
     void aCrashMovesTheWorker() {
         hosts.network().server("web1").crash();
 
@@ -71,6 +71,7 @@ class UnitFailoverTest {
     }
 
     @Test
+    @Tag("long")
     void aCutCableMovesTheWorkerOffABusyHost() {
         web1.write("/etc/systemd/system/busy@.service", "[Service]\nExecStart=/bin/sh -c 'while :; do :; done'");
         web1.run("for each in $(seq $((2 * $(nproc)))); do systemctl start busy@$each; done");
@@ -81,6 +82,7 @@ class UnitFailoverTest {
     }
 
     @Test
+    @Tag("long")
     void aHungAgentLosesItsWorker() {
         web1.run("kill -STOP " + AGENT);
 
@@ -88,6 +90,7 @@ class UnitFailoverTest {
     }
 
     @Test
+    @Tag("long")
     void aKilledAgentLosesItsWorker() {
         web1.run(HOLD_FLIP + "; kill -KILL " + AGENT);
 
@@ -95,6 +98,7 @@ class UnitFailoverTest {
     }
 
     @Test
+    @Tag("long")
     void anAgentThatIsKilledWithItsDriverLosesItsWorker() {
         web1.run(HOLD_FLIP + "; kill -KILL " + DRIVER + " " + AGENT);
 
@@ -102,6 +106,7 @@ class UnitFailoverTest {
     }
 
     @Test
+    @Tag("long")
     void theAgentKillsTheWorkerOfAHungDriver() {
         web1.run("kill -STOP " + DRIVER);
         hosts.pullCable("web1");
@@ -135,6 +140,7 @@ class UnitFailoverTest {
     }
 
     @Test
+    @Tag("long")
     void aWorkerThatKeepsFailingMoves() {
         web1.run("touch /run/broken; systemctl kill -s KILL worker@billing");
 

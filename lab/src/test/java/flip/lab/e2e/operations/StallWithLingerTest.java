@@ -33,7 +33,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Stalls and crashes of an owner with {@code linger}, on real agents with the default timings in front of HAProxy. */
 @NeedsNamespaces
-@Tag("long")
 @RunsAlone("the stalled server has only a few seconds to come back")
 class StallWithLingerTest {
     private static final List<String> SERVERS = List.of("flip1", "flip");
@@ -50,9 +49,17 @@ class StallWithLingerTest {
     @SuppressWarnings("NullAway.Init") // Each test begins with start(), which sets it.
     private Proxies proxies;
 
+    @Test
+    void aStallBreaksNoDownload() throws IOException {
+        start(false, file -> {});
+
+        assertConnectionsOutliveAStall("flip1", "flip");
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     @Timeout(600)
+    @Tag("long")
     void twentyStallsBreakNoDownloadAndTwoServersNeverAnswerTogether(boolean hasWitness) throws IOException {
         start(hasWitness, file -> {});
         long since = System.nanoTime();
@@ -68,6 +75,7 @@ class StallWithLingerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"connections: tickle", "mac: '00:00:5e:00:01:32'"})
+    @Tag("long")
     void thatAlsoHoldsWithTickleAcksOrAVirtualMac(String setting) throws IOException {
         start(
                 false,
@@ -80,6 +88,7 @@ class StallWithLingerTest {
     }
 
     @Test
+    @Tag("long")
     void theWillWaitsForAnAgentThatWakesAfterItsDriver() throws IOException {
         start(false, file -> {});
         try (Session old = proxies.awaitSession(FIRST, "flip1")) {
@@ -94,6 +103,7 @@ class StallWithLingerTest {
     }
 
     @Test
+    @Tag("long")
     void afterACrashNewConnectionsAreServedAtOnceAndOldOnesAreResetLater() throws IOException {
         start(false, file -> {});
         try (Session first = proxies.awaitSession(FIRST, "flip1");
