@@ -160,7 +160,8 @@ public final class Remedies {
                 "The driver is the process that holds the addresses or jobs, so this server cannot hold them without it."
                         + " Find the cause in the log, and repair it. flip restarts the driver by itself.";
             case KERNEL_LEASE_MISSING ->
-                "Repair what the log names after \"no kernel leases on this host\". Unless that was the interface lo, restart the agent."
+                "Repair what the log names after \"no kernel leases on this host\", such as a missing nft or CAP_NET_ADMIN."
+                        + " Unless that was the interface lo, restart the agent."
                         + " Without the kernel lease, nothing blocks the addresses here if both the agent and the driver hang.";
             case PRIVILEGE_MISSING ->
                 "Give the agent CAP_NET_ADMIN and CAP_NET_RAW in its systemd unit or container, and restart it.";
