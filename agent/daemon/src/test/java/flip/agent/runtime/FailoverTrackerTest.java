@@ -360,14 +360,15 @@ class FailoverTrackerTest {
 
     @Test
     void aGapInAPauseEndsWhenTheOwnerHasItsDataAgain() {
-        cluster.order(Order.Kind.PAUSE, "");
-        standby.isCutOff = true;
-        arbiter.isCutOff = true;
-        cluster.runFor(10);
-        arbiter.isCutOff = false;
-        cluster.runFor(10);
+        TrackedCluster units = TrackedCluster.withUnit();
+        units.order(Order.Kind.PAUSE, "");
+        units.server("b").isCutOff = true;
+        units.server("c").isCutOff = true;
+        units.runFor(10);
+        units.server("c").isCutOff = false;
+        units.runFor(10);
 
-        assertThat(owner.only().gapMs()).isBetween(9000L, 10_500L);
+        assertThat(units.server("a").only().gapMs()).isBetween(9000L, 10_500L);
     }
 
     @Test
