@@ -26,7 +26,7 @@ class ContainerfileTest {
         return Pattern.compile(pattern)
                 .matcher(Files.readString(Repository.root().resolve(file)))
                 .results()
-                .flatMap(it -> Pattern.compile("[ ,|]+").splitAsStream(it.group(1)))
+                .flatMap(it -> Pattern.compile("( \\([^)]*\\))?([ ,|]+|$)").splitAsStream(it.group(1)))
                 .toList();
     }
 }
