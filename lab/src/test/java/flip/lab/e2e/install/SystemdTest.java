@@ -84,9 +84,6 @@ class SystemdTest {
         configure(1, "/var/lib/flip", "ip_up", "10.0.2.1");
         host.run("systemctl start flip");
         awaitAddresses("10.0.1.1", "fd00::1", "10.0.2.1");
-        assertThat(host.run("nft list ruleset"))
-                .containsPattern("set slot\\d_4 \\{[^}]*10\\.0\\.1\\.1 ")
-                .contains(" expires ");
         assertThat(host.run("grep -F .jsa /proc/" + AGENT + "/maps || true"))
                 .as(() -> host.run("cd /var/cache/flip; ls -l; tail -n 15 ./*.log ./*.key || true"))
                 .contains("/var/cache/flip/flip-");
@@ -97,6 +94,7 @@ class SystemdTest {
                                 "grep -hs . /proc/$(cat /var/lib/flip/ip_driver.lock)/task/*/stat | sed 's/.*) //' | cut -d' ' -f17 | sort -u"))
                 .isEqualTo("-15");
         assertThat(doctor()).contains("flip.service runs `flip release`", "flip.service is hardened");
+        assertThatTheKernelSilencesTheAddressDuringAStall("10.0.1.1");
 
         configure(2, "/var/lib/flip", "ip_up", "10.0.2.2");
         host.run("systemctl reload flip");
@@ -508,6 +506,19 @@ exec sleep 600
         host.run("kill -KILL $(cat /run/elect.pid)");
 
         host.awaitSuccess("! pgrep -fx 'sleep 602' && ! ls -d /sys/fs/cgroup/member/flip-job-*");
+    }
+
+    /** The host stands in for a client: the kernel refuses to send to a local address whose lease has ended. */
+    private void assertThatTheKernelSilencesTheAddressDuringAStall(String address) {
+        String send = "bash -c 'echo >/dev/udp/%s/9'".formatted(address);
+        String processes = AGENT + " $(cat /var/lib/flip/ip_driver.lock)";
+        host.run(send);
+
+        host.run("kill -STOP " + processes);
+        host.awaitSuccess("LC_ALL=C " + send + " 2>&1 | grep 'not permitted'");
+
+        host.run("kill -CONT " + processes);
+        host.awaitSuccess(send);
     }
 
     private void configure(int version, String dataDir, String alive, String address) {
