@@ -12,6 +12,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Status of an agent and its cluster, from its management socket. */
@@ -117,6 +118,18 @@ public record AgentStatus(JsonObject json) {
 
     public long configurationVersion() {
         return json.get("configuration_version").getAsLong();
+    }
+
+    /** The verdict, the lease, the state and version of each server, and all problems and warnings. */
+    public String summary() {
+        List<String> lines = new ArrayList<>();
+        lines.add(verdict() + (leased() ? ", with a lease" : ", without a lease"));
+        for (String server : json.getAsJsonObject("servers").keySet()) {
+            lines.add("%s is %s, version %s".formatted(server, stateOf(server), versionOf(server)));
+        }
+        problems().forEach(it -> lines.add("problem: " + it));
+        warnings().forEach(it -> lines.add("warning: " + it));
+        return String.join("\n    ", lines);
     }
 
     private List<String> sentences(String kind) {

@@ -10,11 +10,17 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /** Agents of one cluster. The launcher starts each on its own host, with its own folder. */
 public final class Agents implements AutoCloseable {
     private static final int REPORTED_LINES = 60;
+    private static final int REPORTED_EARLIER_LINES = 300;
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(30);
 
     /** Time limit for {@code flip recover}, longer than the command itself waits. */
@@ -192,6 +198,45 @@ public final class Agents implements AutoCloseable {
             last.forEach(line -> text.append(line).append('\n'));
         });
         return text.toString();
+    }
+
+    /** Output of the agents that have been replaced by a restart, which {@link #diagnostics} leaves out. */
+    public String earlierOutput() {
+        StringBuilder text = new StringBuilder();
+        running.forEach((name, daemon) -> {
+            List<String> lines = daemon.earlierLines();
+            if (!lines.isEmpty()) {
+                text.append("--- %s before its last start (%d lines)\n".formatted(name, lines.size()));
+                lines.subList(Math.max(0, lines.size() - REPORTED_EARLIER_LINES), lines.size())
+                        .forEach(line -> text.append(line).append('\n'));
+            }
+        });
+        return text.toString();
+    }
+
+    /** What each agent says of the cluster now, for the report of a failed test. */
+    public String statuses() {
+        StringBuilder text = new StringBuilder();
+        running.forEach((name, daemon) -> text.append("--- status on %s: %s\n"
+                .formatted(name, daemon.isRunning() ? status(name) : "ended with exit code " + daemon.exitCode())));
+        return text.toString();
+    }
+
+    /** Asks on another thread, because an agent that hangs would never answer. */
+    private String status(String name) {
+        FutureTask<String> question =
+                new FutureTask<>(() -> AgentStatus.ask(socket(name)).summary());
+        Thread.ofPlatform().name("lab-status").daemon().start(question);
+        try {
+            return question.get(STATUS_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            return "no answer: " + e;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return "not asked, because the test was interrupted";
+        } finally {
+            question.cancel(true);
+        }
     }
 
     @Override

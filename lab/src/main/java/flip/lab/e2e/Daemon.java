@@ -108,6 +108,17 @@ public final class Daemon {
         }
     }
 
+    /** Output of the programs that wrote to the same file before this one. */
+    public List<String> earlierLines() {
+        try (var bytes = Files.newInputStream(log)) {
+            return new String(bytes.readNBytes(Math.toIntExact(logStart)), StandardCharsets.UTF_8)
+                    .lines()
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     /** Lines in which the pattern is found. */
     public List<String> lines(Pattern pattern) {
         return lines().stream().filter(line -> pattern.matcher(line).find()).toList();
