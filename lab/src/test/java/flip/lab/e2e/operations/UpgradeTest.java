@@ -20,8 +20,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -37,6 +38,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class UpgradeTest {
     @RegisterExtension
     private final ClusterExtension fixture = new ClusterExtension();
+
+    /** The steps so far, each with the time at which it began. */
+    private final List<String> steps = new ArrayList<>();
 
     @Test
     void onlyAddressesOfTheRestartedServerMove() throws IOException {
@@ -54,18 +58,23 @@ class UpgradeTest {
     private void upgradeAndGoBack() throws IOException {
         Path now = Repository.root().resolve("agent/target/flip.jar");
         Path later = laterVersion(now, fixture.agents().folder());
-        fixture.agents().startAll();
-        fixture.awaitAllUp();
+        step("start all servers with " + FlipJar.version(now), () -> {
+            fixture.agents().startAll();
+            fixture.awaitAllUp();
+        });
         long begun = System.nanoTime();
 
-        for (Path version : List.of(later, now)) {
+        for (Path jar : List.of(later, now)) {
+            String version = FlipJar.version(jar);
             for (String server : List.of("flip2", "flip", "flip1")) {
-                restart(server, version);
-                awaitVersion(server, FlipJar.version(version));
+                restart(server, jar);
+                step(
+                        "wait until all know that %s has %s, and find no problem".formatted(server, version),
+                        () -> awaitVersion(server, version));
             }
         }
 
-        fixture.assertNeverOnTwoSince(begun);
+        step("look for an address on two servers", () -> fixture.assertNeverOnTwoSince(begun));
     }
 
     @Test
@@ -107,21 +116,44 @@ class UpgradeTest {
         fixture.assertNeverOnTwoSince(begun);
     }
 
-    private void restart(String server, Path version) {
+    private void restart(String server, Path jar) throws IOException {
         long asked = System.nanoTime();
         int earlier = departures(server);
-        Daemon before = fixture.agents().agent(server);
-        before.signal(Daemon.TERM);
-        assertThat(before.awaitEnd(TIMEOUT)).isTrue();
-        fixture.agents().startAfter(server, "export FLIP_JAR=" + version);
-        fixture.awaitAllUp();
+        step("stop " + server, () -> {
+            Daemon before = fixture.agents().agent(server);
+            before.signal(Daemon.TERM);
+            assertThat(before.awaitEnd(TIMEOUT))
+                    .as("the agent has ended within %s", TIMEOUT)
+                    .isTrue();
+        });
+        step("start %s with %s".formatted(server, FlipJar.version(jar)), () -> {
+            fixture.agents().startAfter(server, "export FLIP_JAR=" + jar);
+            fixture.awaitAllUp();
+        });
 
-        assertThat(departures(server)).as("a handover, not a timeout").isGreaterThan(earlier);
-        for (Map.Entry<String, String> each : ALL_UP.entrySet()) {
-            if (!each.getValue().equals(server)) {
-                assertThat(fixture.lab().timeline().since(asked))
-                        .noneMatch(change -> change.address().equals(each.getKey()));
-            }
+        step("check the restart of " + server, () -> {
+            assertThat(departures(server))
+                    .as(
+                            "how often the others have logged that %s has left, which shows a handover and not a timeout",
+                            server)
+                    .isGreaterThan(earlier);
+            assertThat(fixture.lab().timeline().since(asked))
+                    .as("the moves during the restart, which may only concern the address of %s", server)
+                    .noneMatch(change ->
+                            !ALL_UP.getOrDefault(change.address(), server).equals(server));
+        });
+    }
+
+    /** The same checks run for each server and version, so a stack trace alone does not tell where one has failed. */
+    private void step(String name, Runnable action) {
+        steps.add(Instant.now() + " " + name);
+        try {
+            action.run();
+        } catch (AssertionError | RuntimeException e) {
+            throw new AssertionError(
+                    "The step \"%s\" has failed: %s\nSteps:\n%s"
+                            .formatted(name, e.getMessage(), String.join("\n", steps)),
+                    e);
         }
     }
 
