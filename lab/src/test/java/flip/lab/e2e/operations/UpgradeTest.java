@@ -36,6 +36,14 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @NeedsNamespaces
 class UpgradeTest {
+    /**
+     * While one voter restarts, each lease depends on both of the others, and the starting JVMs compete with them for
+     * the processor. If either stalls for a whole lease, flip rightly releases every address. So these leases are twice
+     * as long as those of {@link Timings#TOLERANT}.
+     */
+    private static final Timings TIMINGS =
+            new Timings(Duration.ofMillis(250), Duration.ofSeconds(3), Duration.ofMillis(750));
+
     @RegisterExtension
     private final ClusterExtension fixture = new ClusterExtension();
 
@@ -44,14 +52,14 @@ class UpgradeTest {
 
     @Test
     void onlyAddressesOfTheRestartedServerMove() throws IOException {
-        fixture.documented(Timings.TOLERANT).policy("stop").driver("ip_driver");
+        fixture.documented(TIMINGS).policy("stop").driver("ip_driver");
         upgradeAndGoBack();
     }
 
     @Test
     @Tag("extras")
     void theSameHoldsWithScripts() throws IOException {
-        fixture.documented(Timings.TOLERANT).policy("stop");
+        fixture.documented(TIMINGS).policy("stop");
         upgradeAndGoBack();
     }
 
@@ -80,7 +88,7 @@ class UpgradeTest {
     @Test
     @Tag("extras")
     void allVersionsObeyTheRuleOfHealthOfTheProposer() throws IOException {
-        fixture.documented(Timings.TOLERANT)
+        fixture.documented(TIMINGS)
                 .policy("stop")
                 .with("ip", "{'health': [{'interface': 'up0', 'penalty': 5, 'interval': '200 ms'}]}");
         Path later = laterVersion(
