@@ -57,7 +57,6 @@ class UpgradeTest {
     }
 
     @Test
-    @Tag("extras")
     void theSameHoldsWithScripts() throws IOException {
         fixture.documented(TIMINGS).policy("stop");
         upgradeAndGoBack();
