@@ -117,7 +117,7 @@ public final class Service {
                 ServiceCluster cluster = new ServiceCluster();
                 clusters.add(cluster);
                 cluster.boot(deb);
-                row.contender().start(cluster.systems(), folder.resolve("archives"));
+                row.contender().start(cluster.systems());
             }
             clusters.forEach(ServiceCluster::awaitOwner);
             BenchFixture.letPass(SETTLE_TIME);

@@ -5,8 +5,6 @@ import flip.lab.e2e.Command;
 import flip.lab.e2e.Hosts;
 import flip.lab.e2e.SystemdContainer;
 import flip.lab.measure.Contender;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
@@ -150,27 +148,23 @@ enum ServiceContender {
         return period.multipliedBy(2L * run - 1).dividedBy(2L * runs);
     }
 
-    /**
-     * Configures and starts the contender.
-     *
-     * @param archives a folder that keeps flip's class archives from one host to the next; missing at first
-     */
-    void start(List<SystemdContainer> hosts, Path archives) {
+    /** Configures and starts the contender. */
+    void start(List<SystemdContainer> hosts) {
         switch (this) {
             case FLIP -> {
                 String arbiter = "\"third\": {\"ip\": \"%s3\", \"port\": %d},".formatted(Hosts.NET, ClusterFile.PORT);
-                startFlip(hosts, flipFile("", arbiter), archives);
+                startFlip(hosts, flipFile("", arbiter));
             }
             case FLIP_PAIR -> {
                 prepareWitness(hosts);
                 String witness = "\"witness\": {\"program\": \"witness_ssh\"}, \"ping_timeout\": 1500,";
-                startFlip(hosts.subList(0, 2), flipFile(witness, ""), archives);
+                startFlip(hosts.subList(0, 2), flipFile(witness, ""));
             }
             case FLIP_HAPROXY -> {
                 startHaproxy(hosts);
                 hosts.getFirst().run(FLIP_INIT);
                 prepareWitness(hosts);
-                startFlip(hosts.subList(0, 2), hosts.getFirst().run("cat /etc/flip/flip.json"), archives);
+                startFlip(hosts.subList(0, 2), hosts.getFirst().run("cat /etc/flip/flip.json"));
             }
             case KEEPALIVED -> startKeepalived(hosts, "", NOTIFY_SCRIPTS);
             case KEEPALIVED_HAPROXY -> {
@@ -186,16 +180,8 @@ enum ServiceContender {
                 UUID.randomUUID(), settings, arbiter, Hosts.NET, ClusterFile.PORT, Contender.ADDRESS);
     }
 
-    private static void startFlip(List<SystemdContainer> hosts, String file, Path archives) {
-        // An installed flip builds these archives at its first start. They also speed up code that first runs in a
-        // failover, but a build on every host would take most of the time of this benchmark.
-        if (Files.notExists(archives)) {
-            hosts.getFirst().run("install -d /var/cache/flip; FLIP_ARCHIVE=now flip --version");
-            Command.run("cp", "-a", hosts.getFirst().outside("/var/cache/flip"), archives.toString());
-        }
+    private static void startFlip(List<SystemdContainer> hosts, String file) {
         for (SystemdContainer host : hosts) {
-            host.run("mkdir -p /var/cache");
-            Command.run("cp", "-aT", archives.toString(), host.outside("/var/cache/flip"));
             host.write("/etc/flip/flip.json", file);
             host.write("/etc/default/flip", "JAVA_HOME=" + System.getProperty("java.home"));
             host.run("systemctl start --no-block flip");

@@ -5,6 +5,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -21,7 +23,13 @@ public final class SystemdContainer implements AutoCloseable {
     /** One block of a guide may install a package, and wait for the cluster twice. */
     private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(5);
 
+    /** For each package, the class archives that the first host with it has made. */
+    private static final Map<Path, Path> CLASS_ARCHIVES = new HashMap<>();
+
     private final Process script;
+
+    /** Without an archive, the commands of this host do not spend the time to make one. */
+    private boolean hasClassArchives;
 
     /** Process id of systemd. Zero until the host has its own root, so that no command runs outside. */
     private long systemd;
@@ -33,7 +41,7 @@ public final class SystemdContainer implements AutoCloseable {
     /**
      * Boots a host.
      *
-     * @param deb a package whose files the host has
+     * @param deb a package whose files and class archives the host has
      * @param network the host of the laboratory whose network it uses; otherwise it gets an empty one
      * @param share a folder of this machine that the host has at /mnt/flip
      */
@@ -54,6 +62,7 @@ public final class SystemdContainer implements AutoCloseable {
                 .start());
         try {
             host.awaitBoot(log);
+            deb.ifPresent(host::installClassArchives);
         } catch (RuntimeException e) {
             host.close();
             throw e;
@@ -69,6 +78,24 @@ public final class SystemdContainer implements AutoCloseable {
                 .orElseThrow()
                 .pid();
         await("systemd", () -> attempt("systemctl is-active sysinit.target").exitCode() == 0);
+    }
+
+    /** An installation makes the archives, which halve the cost of each start. That takes too long for every host. */
+    private void installClassArchives(Path deb) {
+        run("install -d /var/cache/flip");
+        Path made;
+        synchronized (CLASS_ARCHIVES) {
+            made = CLASS_ARCHIVES.computeIfAbsent(deb, _ -> makeClassArchives());
+        }
+        Command.run("cp", "-aT", made.toString(), outside("/var/cache/flip"));
+        hasClassArchives = true;
+    }
+
+    private Path makeClassArchives() {
+        Path folder = Repository.newScratch("archives");
+        run("FLIP_ARCHIVE=now flip --version");
+        Command.run("cp", "-aT", outside("/var/cache/flip"), folder.toString());
+        return folder;
     }
 
     private static boolean hasOwnRoot(Path log) {
@@ -120,7 +147,7 @@ public final class SystemdContainer implements AutoCloseable {
                 "-i",
                 "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
                 "JAVA_HOME=" + System.getProperty("java.home"),
-                "FLIP_ARCHIVE=no",
+                "FLIP_ARCHIVE=" + (hasClassArchives ? "" : "no"),
                 "sh",
                 "-ec",
                 commands);

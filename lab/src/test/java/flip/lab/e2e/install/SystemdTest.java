@@ -76,7 +76,7 @@ class SystemdTest {
 
     @Test
     void theHardenedUnitAcquiresReloadsSurvivesAKillAndStops() {
-        host.run("echo FLIP_ARCHIVE=now >>/etc/default/flip");
+        host.run("rm -r /var/cache/flip; echo FLIP_ARCHIVE=now >>/etc/default/flip");
         host.write(
                 "/etc/systemd/system/flip.service.d/noexec.conf",
                 "[Service]\nTemporaryFileSystem=\nTemporaryFileSystem=/tmp:noexec /dev/shm:noexec");
@@ -124,7 +124,7 @@ class SystemdTest {
 
     @Test
     void theDriverOfAKilledAgentReleasesAndNoScriptOutlivesTheUnit() {
-        host.run("echo FLIP_ARCHIVE=no >>/etc/default/flip; mkdir -p /etc/flip/scripts");
+        host.run("mkdir -p /etc/flip/scripts");
         script("stubborn", "trap '' TERM; touch /run/hanging; (setsid env -i sleep 602 &); sleep 602");
         configure(1, "/var/lib/flip", "stubborn", "10.0.2.1");
         // The command stands for `flip release`, so that only the driver can have removed the address.
@@ -144,7 +144,7 @@ class SystemdTest {
     @Test
     @Tag("extras")
     void afterAKillTheUnitWaitsForOneDownOfTheHelperAndReleasesTheRestMeanwhile() {
-        host.run("echo FLIP_ARCHIVE=no >>/etc/default/flip; mkdir -p /etc/flip/scripts");
+        host.run("mkdir -p /etc/flip/scripts");
         script("up", "setsid sleep 604 & echo $! >/run/daemon-$1");
         script("down", """
                 [ -e /run/daemon-$1 ] || exit 0
@@ -196,7 +196,7 @@ class SystemdTest {
 
     @Test
     void theScriptHelperIsSparedWithAnyDataDirAndSaysWhenItCannotAnnounceItself() {
-        host.run("echo FLIP_ARCHIVE=no >>/etc/default/flip; mkdir -m 700 /etc/flip/scripts /var/elsewhere");
+        host.run("mkdir -m 700 /etc/flip/scripts /var/elsewhere");
         script("up", "touch /run/up");
         script("down", """
                 [ -e /run/up ] || exit 0
@@ -239,7 +239,6 @@ class SystemdTest {
 
     @Test
     void theUnitIsReadyWithoutAQuorumFailsABadReloadAndRestartsAHungAgent() {
-        host.run("echo FLIP_ARCHIVE=no >>/etc/default/flip");
         String file = """
                 {"id": "web1", "key": "%s", "admin": {"socket": "/run/flip/own/admin"},
                  "servers": {"web1": {"ip": "10.0.0.1", "port": 220, "systems": ["job"]},
@@ -272,7 +271,6 @@ class SystemdTest {
     @Tag("extras")
     void ordinaryScriptsRunAsFromAShellOfRoot() {
         host.run("""
-                echo FLIP_ARCHIVE=no >>/etc/default/flip
                 mkdir -m 755 /etc/flip/scripts /var/log
                 useradd -m app; echo secret >/home/app/password; chmod 700 /home/app
                 echo 'app ALL=(root) NOPASSWD: /usr/bin/id' >/etc/sudoers.d/app
@@ -302,7 +300,6 @@ class SystemdTest {
     @Test
     @Tag("extras")
     void theHardenedUnitWritesOnlyToTheFoldersThatItIsGiven() {
-        host.run("echo FLIP_ARCHIVE=no >>/etc/default/flip");
         host.run("mkdir -m 700 /var/elsewhere /etc/flip/scripts");
         script("job", """
                 {
@@ -329,7 +326,6 @@ class SystemdTest {
     @Tag("extras")
     void aStartIsNotRetriedWithoutAFileButIsWhileTheFileOrTheAddressMayStillCome() {
         String restarts = "$(systemctl show --value -p NRestarts flip)";
-        host.run("echo FLIP_ARCHIVE=no >>/etc/default/flip");
 
         host.run("! systemctl start flip");
 
@@ -355,7 +351,6 @@ class SystemdTest {
     @Test
     @Tag("extras")
     void aFullDiskIsNotMistakenForAReadOnlyOne() {
-        host.run("echo FLIP_ARCHIVE=no >>/etc/default/flip");
         configure(1, "/var/lib/flip", "ip_up", "10.0.2.1");
         host.harden();
         host.run("mount -o remount,size=1m /var; cat /dev/zero >/var/filling || true");
@@ -392,7 +387,6 @@ class SystemdTest {
         String elect = "flip elect /db -- printenv FLIP_TOKEN";
         String stranger = "setpriv --reuid=65534 --regid=65534 --clear-groups ";
         String member = "setpriv --reuid=65534 --regid=65534 --groups=flip-elect ";
-        host.run("echo FLIP_ARCHIVE=no >>/etc/default/flip");
         host.harden();
         configure(1, "/var/lib/flip", "ip_up", "10.0.2.1");
 
@@ -414,7 +408,6 @@ class SystemdTest {
     @Tag("extras")
     void aJobHasACgroupThatGoesWithItsDriverAndComesBackAfterARestart() {
         String cgroups = "/sys/fs/cgroup/system.slice/flip.service/flip-job-*";
-        host.run("echo FLIP_ARCHIVE=no >>/etc/default/flip");
         host.write("/etc/flip/flip.json", JOB_FILE.formatted(key));
         host.harden();
         host.run("systemctl start flip");
@@ -435,7 +428,6 @@ class SystemdTest {
     @Tag("extras")
     void programsRunAsTheirUserAndSuchAJobIsDeadBeforeItsSuccessorStarts() {
         host.run("""
-echo FLIP_ARCHIVE=no >>/etc/default/flip
 useradd -m -G daemon app
 ln -s /proc/self/fd/2 /dev/stderr || test -L /dev/stderr
 mkdir -m 777 /var/notes; mkdir -m 755 /etc/flip/scripts

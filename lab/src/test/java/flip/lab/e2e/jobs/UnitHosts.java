@@ -64,9 +64,7 @@ final class UnitHosts implements BeforeEachCallback, AfterEachCallback {
         SystemdHost host = new SystemdHost();
         servers.put(name, host);
         host.bootAs(network().server(name), share);
-        host.write(
-                "/etc/default/flip",
-                "JAVA_HOME=%s\nFLIP_ID=%s\nFLIP_ARCHIVE=no".formatted(System.getProperty("java.home"), name));
+        host.write("/etc/default/flip", "JAVA_HOME=%s\nFLIP_ID=%s".formatted(System.getProperty("java.home"), name));
         host.write("/etc/systemd/system/worker@.service", WORKER_UNIT);
         host.write("/etc/flip/witness_dir.conf", "directory=/mnt/flip/claims");
         observer.watch(name, host.pid());
