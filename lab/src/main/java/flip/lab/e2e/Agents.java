@@ -2,6 +2,8 @@ package flip.lab.e2e;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,11 +28,18 @@ public final class Agents implements AutoCloseable {
     /** Time limit for {@code flip recover}, longer than the command itself waits. */
     private static final Duration RECOVER_TIMEOUT = Duration.ofSeconds(90);
 
+    /** The {@code Nice=} of flip.service, which weighs about as much as its {@code CPUWeight=}. */
+    private static final int SERVICE_NICENESS = -10;
+
+    private static final Duration START_POLL_PERIOD = Duration.ofMillis(100);
+
     private final Laboratory lab;
     private final ClusterFile file;
     private final Path launcher;
     private final Path folder = Repository.newScratch("agents");
     private final Map<String, Daemon> running = new TreeMap<>();
+
+    private boolean hasPriority;
 
     private Agents(Laboratory lab, ClusterFile file, Path launcher) {
         this.lab = lab;
@@ -48,6 +57,15 @@ public final class Agents implements AutoCloseable {
         ClusterFile own = file.copy();
         own.json().addProperty("scripts_dir", checkout.resolve("scripts").toString());
         return new Agents(lab, own, checkout.resolve("bin/flip"));
+    }
+
+    /**
+     * Gives each agent the share of the processors that flip.service gives it, as soon as it answers. An agent that had
+     * that share while Java starts would starve the running ones, and the test that watches them.
+     */
+    public Agents withPriority() {
+        hasPriority = true;
+        return this;
     }
 
     /** Starts the agent of every server in the file. */
@@ -150,7 +168,27 @@ public final class Agents implements AutoCloseable {
     private Daemon run(String host, String name, List<String> command) {
         Daemon daemon = Daemon.start(lab.host(host), command, Map.of(), folder.resolve(name + ".log"));
         running.put(name, daemon);
+        if (hasPriority) {
+            Thread.ofVirtual().start(() -> raisePriorityOnceStarted(daemon, socket(name)));
+        }
         return daemon;
+    }
+
+    private static void raisePriorityOnceStarted(Daemon agent, Path socket) {
+        while (!agent.awaitEnd(START_POLL_PERIOD)) {
+            if (accepts(socket)) {
+                agent.setNiceness(SERVICE_NICENESS);
+                return;
+            }
+        }
+    }
+
+    private static boolean accepts(Path socket) {
+        try (var _ = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
+            return true;
+        } catch (IOException notYet) {
+            return false;
+        }
     }
 
     /** Latest agent that was started under this name. */

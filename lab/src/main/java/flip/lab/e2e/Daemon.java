@@ -73,6 +73,16 @@ public final class Daemon {
         Netns.signal(pid(), number);
     }
 
+    /**
+     * Sets the niceness of the program's threads, and of its session, because Linux may share the processors between
+     * sessions first (autogroup). Does nothing if the program has ended.
+     */
+    void setNiceness(int niceness) {
+        String script = "renice --priority $1 -p $(ls /proc/$0/task); echo $1 >/proc/$0/autogroup";
+        Command.attempt(
+                "", Duration.ofSeconds(10), "sh", "-c", script, Integer.toString(pid()), Integer.toString(niceness));
+    }
+
     /** Waits until the program has ended. Returns whether it did. */
     public boolean awaitEnd(Duration limit) {
         try {
