@@ -46,7 +46,7 @@ jobs:
       - name: Copy the sources for root
         run: sudo cp -R . /srv/flip
       - name: Test
-        run: sudo env "JAVA_HOME=$JAVA_HOME" "PATH=$PATH" /srv/flip/bin/test ${{ matrix.part != 'all' && '--long ' || '--' }}${{ matrix.part }}
+        run: sudo env "JAVA_HOME=$JAVA_HOME" "PATH=$PATH" /srv/flip/bin/test ${{ matrix.part != 'all' && '--long --size 6 ' || '--' }}${{ matrix.part }}
       - name: Keep the reports of tests and coverage
         if: ${{ !cancelled() }}
         uses: actions/upload-artifact@v5

@@ -12,11 +12,9 @@ import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -32,8 +30,12 @@ class SeedsTest {
     private static final String HELPERS_OPTIONS = " --servers 3 --always SCRIPT_HELPER,ISOLATION --no-elections";
     private static final int SHORT_RUN_SECONDS = 500;
     private static final int FIXED_SEEDS = 20;
-    private static final int FRESH_SEEDS = 700;
-    private static final int FRESH_PAIRS = 300;
+
+    /** The option {@code --size} of bin/test. */
+    private static final int SIZE = Integer.getInteger("flip.size", 1);
+
+    private static final int FRESH_SEEDS = 120 * SIZE;
+    private static final int FRESH_PAIRS = 50 * SIZE;
 
     @Test
     void aShortSimulationViolatesNoInvariant() throws InterruptedException {
@@ -109,7 +111,6 @@ class SeedsTest {
 
     @Test
     @Tag("long")
-    @Timeout(value = 80, unit = TimeUnit.MINUTES)
     void freshSeedsViolateNoInvariant() {
         List<Report> reports = runFresh(SWARM, FRESH_SEEDS);
 
@@ -121,7 +122,6 @@ class SeedsTest {
     @ParameterizedTest
     @ValueSource(strings = {"store", "gateway"})
     @Tag("long")
-    @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void freshSeedsOfPairsViolateNoInvariant(String witness) {
         List<Report> reports = runFresh(witness.equals("store") ? SWARM.withStore() : SWARM.withGateway(), FRESH_PAIRS);
 
@@ -136,7 +136,6 @@ class SeedsTest {
 
     @Test
     @Tag("long")
-    @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void freshSeedsWithLingerViolateNoInvariant() {
         assertNoViolation(runFresh(LINGERING, FRESH_PAIRS / 2), LINGERING_OPTIONS);
     }
@@ -149,7 +148,6 @@ class SeedsTest {
 
     @Test
     @Tag("long")
-    @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void freshSeedsWithOwnGuardsViolateNoInvariant() {
         assertNoViolation(runFresh(GUARDED, FRESH_PAIRS / 2), GUARDED_OPTIONS);
     }
@@ -165,7 +163,6 @@ class SeedsTest {
 
     @Test
     @Tag("long")
-    @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void freshSeedsWithFailingScriptHelpersViolateNoInvariant() {
         assertNoViolation(runFresh(HELPERS, FRESH_PAIRS / 4), HELPERS_OPTIONS);
     }
@@ -180,7 +177,6 @@ class SeedsTest {
     @ParameterizedTest
     @ValueSource(strings = {"", " --witness store", " --witness gateway"})
     @Tag("long")
-    @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void theForecastsOfFreshSeedsComeTrue(String witness) {
         assertNoViolation(runFresh(forecasts(witness), FRESH_PAIRS / 5), " --forecasts" + witness);
     }
