@@ -505,11 +505,15 @@ exec sleep 600
         String send = "bash -c 'echo >/dev/udp/%s/9'".formatted(address);
         String processes = AGENT + " $(cat /var/lib/flip/ip_driver.lock)";
         host.run(send);
+        assertThat(host.log()).doesNotContainPattern(SandboxTest.REFUSAL);
 
         host.run("kill -STOP " + processes);
         host.awaitSuccess("LC_ALL=C " + send + " 2>&1 | grep 'not permitted'");
 
         host.run("kill -CONT " + processes);
+        // The kernel may also have refused an announcement, in the words in which the sandbox would.
+        host.awaitSuccess("test $(grep -c 'alive of driven/fd00::1 took' /run/flip.log) -gt 1");
+        host.run(": >/run/flip.log");
         host.awaitSuccess(send);
     }
 
