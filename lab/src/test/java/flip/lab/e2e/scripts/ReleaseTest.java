@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.net.InetAddresses;
 import flip.lab.e2e.Netns;
 import flip.lab.e2e.fixture.CommandResult;
 import flip.lab.e2e.fixture.Tools;
@@ -90,15 +91,16 @@ class ReleaseTest {
                         HAS_CLIENT,
                         "cd \"${0%/*}\"",
                         "echo \"$@\" >>calls",
-                        "nft list ruleset >rules",
-                        "ip -j addr show dev v0 >addresses");
+                        "ip -j addr show dev v0 >addresses",
+                        "PATH=" + CommandResult.usualPath(),
+                        "ip netns exec " + hosts.neighbour + " timeout 0.3 bash -c ': </dev/tcp/10.0.0.9/7000'",
+                        "[ $? = 124 ] && echo silent >answer || echo answered >answer");
         hosts.up("10.0.0.9", ON_V0);
 
         assertThat(downWithTools("10.0.0.9").output()).isEmpty();
 
         assertThat(tools.calls()).containsExactly("-H -t -K src 10.0.0.9");
-        assertThat(Files.readString(folder.resolve("rules")))
-                .contains("hook input", "elements = { 10.0.0.9 timeout", "drop");
+        assertThat(folder.resolve("answer")).hasContent("silent");
         assertThat(Files.readString(folder.resolve("addresses"))).contains("10.0.0.9");
         assertThat(hosts.addresses("v0")).isEmpty();
         await().atMost(10, SECONDS).until(() -> rules().isEmpty());
@@ -121,8 +123,8 @@ class ReleaseTest {
 
         assertThat(downWithTools("10.0.0.9").exitCode()).isEqualTo(137);
 
-        assertThat(rules()).contains("10.0.0.9 timeout");
-        await().atMost(10, SECONDS).until(() -> !rules().contains("10.0.0.9"));
+        assertThat(answers("10.0.0.9")).isFalse();
+        await().atMost(10, SECONDS).until(() -> answers("10.0.0.9"));
     }
 
     @Test
@@ -130,7 +132,7 @@ class ReleaseTest {
         tools.real("ip", "nft").fake("ss", HAS_CLIENT, "kill -KILL $PPID", "exit 0");
         hosts.up("10.0.0.9", ON_V0);
         assertThat(downWithTools("10.0.0.9").exitCode()).isEqualTo(137);
-        assertThat(rules()).contains("flip_release_");
+        assertThat(rules()).isNotEmpty();
 
         tools.fake("ss", HAS_CLIENT, "exit 0");
         assertThat(downWithTools("10.0.0.9").exitCode()).isZero();
@@ -239,6 +241,11 @@ class ReleaseTest {
 
         assertThat(ran.output()).isEqualTo("ip_down: cannot remove 10.0.0.9/32 from v0: no memory\n");
         assertThat(ran.exitCode()).isEqualTo(1);
+    }
+
+    private boolean answers(String address) {
+        return new Netns(hosts.neighbour)
+                .call(() -> InetAddresses.forString(address).isReachable(300));
     }
 
     private String rules() throws IOException {
