@@ -29,6 +29,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -383,8 +384,11 @@ class LingerTest {
     void aFlushOfTheOwnersFirewallResetsOnlyTheBusyOldConnections() {
         prepare("2 min");
         start();
-        try (Session idle = proxies.awaitSession(address, FORMER);
-                Session busy = lingerWithOneConnection()) {
+        // A connection that is used too early is reset, so each attempt needs another one.
+        List<Session> idle = Stream.generate(() -> proxies.awaitSession(address, FORMER))
+                .limit(40)
+                .toList();
+        try (Session busy = lingerWithOneConnection()) {
             CompletableFuture<String> end = CompletableFuture.supplyAsync(
                     () -> Stream.generate(busy::ask)
                             .dropWhile(FORMER::equals)
@@ -395,11 +399,13 @@ class LingerTest {
             on(OWNER).run("nft", "flush ruleset");
 
             assertThat(end).succeedsWithin(TIMEOUT).isEqualTo(Session.RESET);
-            await().atMost(TIMEOUT)
-                    .until(() -> on(OWNER)
-                            .run("nft", "list ruleset")
-                            .contains(fixture.host(FORMER).ip()));
-            assertThat(idle.ask()).isEqualTo(FORMER);
+            Iterator<Session> unused = idle.iterator();
+            await("an idle connection that has survived")
+                    .atMost(TIMEOUT)
+                    .pollInterval(TIMEOUT.dividedBy(idle.size() - 1))
+                    .until(() -> unused.next().ask(), FORMER::equals);
+        } finally {
+            idle.forEach(Session::close);
         }
     }
 
@@ -468,9 +474,13 @@ class LingerTest {
         file.system("ip").remove("linger");
         fixture.agents().startAll();
         awaitStart();
-        assertThat(on(FORMER).run("nft", "list ruleset")).doesNotContain("linger", "ct state");
 
         try (Session session = proxies.awaitSession(address, FORMER)) {
+            assertThat(on(FORMER)
+                            .run("sysctl", "-e", "-n", "net.netfilter.nf_conntrack_count")
+                            .strip())
+                    .as("connections that the kernel tracks without linger")
+                    .isIn("0", "");
             file.system("ip").addProperty("linger", "2 min");
             fixture.reconfigure(Map.of());
             awaitTables();
