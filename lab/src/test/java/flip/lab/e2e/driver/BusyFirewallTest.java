@@ -79,9 +79,8 @@ class BusyFirewallTest {
         fixture.awaitAllUp();
         fixture.awaitAnswer(FIRST, "flip1");
         fixture.assertNothingMovesFor(Duration.ofSeconds(3));
-        Netns owner = fixture.host("flip1").namespace();
-        assertThat(owner.run("nft", "list", "ruleset")).contains(FIRST);
-        return owner;
+        fixture.awaitStatus("flip1", it -> it.kernelLease(ClusterFile.SYSTEM).equals("nftables"));
+        return fixture.host("flip1").namespace();
     }
 
     /** Commits a transaction, and returns its number. */

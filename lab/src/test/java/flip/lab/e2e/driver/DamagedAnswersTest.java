@@ -47,7 +47,9 @@ class DamagedAnswersTest {
             await().atMost(DriverSession.TIMEOUT).until(() -> failuresOf(verb).isEmpty());
         }
         fixture.awaitAnswer();
-        assertThat(fixture.rules()).contains("elements = { " + ADDRESS + " }", " expires ");
+        fixture.assertKernelEndsLease(driver);
+        var _ = driver.renew("ip", Duration.ofHours(1));
+        assertThat(failuresOf("alive")).isEmpty();
         driver.hangUp();
         assertThat(driver.exitCode()).isZero();
         assertThat(fixture.addresses()).isEmpty();

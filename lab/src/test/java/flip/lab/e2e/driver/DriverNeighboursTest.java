@@ -19,6 +19,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
@@ -217,27 +218,49 @@ class DriverNeighboursTest {
     }
 
     @Test
-    @RunsAlone("The rule that the test reads lasts for 2 s.")
-    void noClientConnectsBetweenTheResetAndTheEndOfAnAddress() {
-        DriverSession driver = fixture.start(fixture.withFault("helper.driver.PacketFilterFaults$RulesAtRemoval"));
+    @RunsAlone(DriverFixture.SHORT_DROP)
+    void noClientConnectsBetweenTheResetAndTheEndOfAnAddress() throws IOException {
+        client().ip("addr", "add", "fd00:90::99/64", "dev", Host.INTERFACE, "nodad");
+        fixture.host().namespace().ip("addr", "add", "fd00:90::98/64", "dev", Host.INTERFACE, "nodad");
+        DriverSession driver = fixture.start(fixture.withFault(DriverFixture.PAUSED_REMOVAL));
         assertThat(driver.next()).startsWith("hello ");
-        assertThat(driver.ask("alive ip 192.168.0.1 " + ON_ETH0)).isEqualTo("ok");
-        assertThat(driver.ask("alive ip fd00:90::1 " + ON_ETH0)).isEqualTo("ok");
-        assertThat(fixture.rules()).contains("dormant");
+        List<String> both = List.of("fd00:90::1", "192.168.0.1");
+        for (String address : both) {
+            assertThat(driver.ask("alive ip %s %s".formatted(address, ON_ETH0))).isEqualTo("ok");
+        }
 
-        assertThat(driver.ask("down ip fd00:90::1 " + ON_ETH0)).isEqualTo("ok");
-        assertThat(folder.resolve("rules"))
-                .content()
-                .contains("fd00:90::1 timeout 2s", "drop")
-                .doesNotContain("dormant", "192.168.0.1");
-        assertThat(driver.ask("down ip 192.168.0.1 " + ON_ETH0)).isEqualTo("ok");
-        assertThat(folder.resolve("rules"))
-                .content()
-                .contains("192.168.0.1 timeout 2s", "drop")
-                .doesNotContain("dormant", "fd00:90::1");
+        try (ServerSocket _ = fixture.host().namespace().call(() -> new ServerSocket(PORT))) {
+            for (List<String> order : List.of(both, both.reversed())) {
+                String leaving = order.getFirst();
+                await().atMost(DriverSession.TIMEOUT).until(() -> connects(leaving));
 
-        assertThat(driver.ask("clock")).startsWith("ok ");
-        assertThat(fixture.rules()).contains("dormant").doesNotContain("192.168.0.1", "fd00:90::1");
+                fixture.whileRemoving(driver, "down ip %s %s".formatted(leaving, ON_ETH0), () -> {
+                    assertThat(connects(leaving))
+                            .as("a connection to %s", leaving)
+                            .isFalse();
+                    assertThat(connects(order.getLast()))
+                            .as("a connection to the other address")
+                            .isTrue();
+                });
+
+                assertThat(driver.ask("alive ip %s %s".formatted(leaving, ON_ETH0)))
+                        .isEqualTo("ok");
+                assertThat(connects(leaving))
+                        .as("a connection to %s after its return", leaving)
+                        .isTrue();
+            }
+        }
+    }
+
+    private boolean connects(String address) {
+        return client().call(() -> {
+            try (Socket socket = new Socket()) {
+                socket.connect(new InetSocketAddress(address, PORT), 300);
+                return true;
+            } catch (SocketTimeoutException e) {
+                return false;
+            }
+        });
     }
 
     private void clientKnowsElsewhere(String address) {

@@ -67,7 +67,9 @@ class KernelLeaseTest {
                 .isLessThan(LEASE.dividedBy(2));
         assertThat(driver.ask("down ip %s %s".formatted(ADDRESS, GUARDED))).isEqualTo("ok");
         assertThat(driver.ask("clock")).startsWith("ok ");
-        assertThat(fixture.rules()).contains("_leases").doesNotContain("elements");
+        // A guard that was left behind would silence an address that the administrator adds.
+        fixture.host().namespace().ip("address", "add", ADDRESS, "dev", Host.INTERFACE);
+        fixture.awaitAnswer();
         driver.hangUp();
         assertThat(driver.exitCode()).isZero();
         assertThat(fixture.rules()).isEmpty();
@@ -338,9 +340,12 @@ class KernelLeaseTest {
         DriverSession driver = withFault("NoMemoryOnce", 0);
         long unused = driver.renew("ip", LONG);
         assertThat(driver.ask(ALIVE)).isEqualTo("ok");
-        Netns host = fixture.host().namespace();
-        String table = "table ip flip_00000000_linger";
-        host.run("nft", table + " { set lingering { type ipv4_addr; elements = { " + ADDRESS + " }; }; }");
+        fixture.host().namespace().run("nft", """
+                table ip flip_00000000_linger {
+                    set lingering { type ipv4_addr; elements = { %s }; }
+                    chain in { type filter hook input priority 0; ip daddr @lingering drop; }
+                }
+                """.formatted(ADDRESS));
         Path full = Files.createFile(folder.resolve("full"));
 
         for (int i = 0; i < 2; i++) {
@@ -349,7 +354,7 @@ class KernelLeaseTest {
         }
 
         assertThat(full).doesNotExist();
-        assertThat(host.run("nft", "list " + table)).doesNotContain(ADDRESS);
+        fixture.awaitAnswer();
     }
 
     @Test
@@ -399,18 +404,18 @@ class KernelLeaseTest {
     }
 
     @Test
-    void aChangeOfOtherTablesDoesNotMakeTheRulesAnew() {
-        DriverSession driver = fixture.driver();
+    void aChangeOfOtherTablesDoesNotMakeTheRulesAnew() throws IOException {
+        DriverSession driver = fixture.start(fixture.withNftThatMayHang());
+        assertThat(driver.next()).isEqualTo("hello 1 will suspend linger kernel_lease=nftables");
         long unused = driver.renew("ip", LONG);
         assertThat(driver.ask(ALIVE)).isEqualTo("ok");
-        String[] list = {"sh", "-c", "nft --handle list ruleset | grep '_leases.*handle'"};
-        String before = fixture.host().namespace().run(list);
+        Files.createFile(folder.resolve("hang")); // A renewal that needs nft is now refused.
 
         fixture.host().namespace().run("nft", "add table netdev t; add chain netdev t c; add rule netdev t c drop");
         unused = driver.renew("ip", LONG);
-        assertThat(driver.ask("clock")).startsWith("ok ");
 
-        assertThat(fixture.host().namespace().run(list)).isEqualTo(before);
+        assertThat(driver.ask("clock")).startsWith("ok ");
+        fixture.awaitAnswer();
     }
 
     @Test
@@ -470,7 +475,6 @@ class KernelLeaseTest {
     void aStandbyNeedsNoNftForATakeover() throws IOException {
         DriverSession driver = fixture.start(fixture.withNftThatMayHang());
         assertThat(driver.next()).isEqualTo("hello 1 will suspend linger kernel_lease=nftables");
-        assertThat(fixture.rules()).contains("_leases").doesNotContain("elements");
         Files.createFile(folder.resolve("hang"));
         var _ = driver.renew("ip", LONG);
 
@@ -483,14 +487,17 @@ class KernelLeaseTest {
 
     @Test
     @RunsAlone(SHORT_LEASE)
-    void aStandbyWhoseRulesWereFlushedMakesAllOfThemAgain() {
-        DriverSession driver = fixture.driver();
+    void aStandbyWhoseRulesWereFlushedMakesAllOfThemAgain() throws IOException {
+        DriverSession driver = withFault("PausedRemoval", 0);
         fixture.host().namespace().run("nft", "flush", "ruleset");
         long unused = driver.renew("ip", LONG);
 
         assertThat(driver.ask(ALIVE)).isEqualTo("ok");
 
-        assertThat(fixture.rules()).contains("_leaving");
+        fixture.awaitAnswer();
+        fixture.whileRemoving(
+                driver, ALIVE.replace("alive", "down"), () -> fixture.assertNobodyIsServedAfter(System.nanoTime()));
+        assertThat(driver.ask(ALIVE)).isEqualTo("ok");
         fixture.awaitAnswer();
         unused = killedUnderALease(driver);
     }

@@ -68,7 +68,6 @@ class ManyInterfacesTest {
         acquireMany(driver);
 
         assertThat(tools.calls()).hasSize(before);
-        assertThat(fixture.rules()).containsOnlyOnce("table arp");
     }
 
     @Test
@@ -120,15 +119,15 @@ class ManyInterfacesTest {
         DriverSession driver = fixture.driver();
         long unused = driver.renew("ip", LONG);
         unused = driver.renew("other", LONG);
-        assertThat(driver.ask("alive ip %s %s".formatted(ADDRESS, GUARDED))).isEqualTo("ok");
-        String request = " other 192.168.1.1 " + another(1);
+        assertThat(driver.ask("alive other 192.168.1.1 " + GUARDED)).isEqualTo("ok");
+        String request = " ip %s %s".formatted(ADDRESS, another(1));
         assertThat(driver.ask("alive" + request)).isEqualTo("ok");
         assertThat(driver.ask("down" + request)).isEqualTo("ok");
 
         fixture.host().namespace().ip("link", "delete", "v1");
-        assertThat(driver.ask("alive other 192.168.1.1 " + another(1))).isEqualTo("ok");
+        assertThat(driver.ask("alive ip %s %s".formatted(ADDRESS, another(1)))).isEqualTo("ok");
 
-        assertThat(fixture.rules()).containsPattern("set guarded4 [^}]*192.168.1.1");
-        fixture.awaitAnswer();
+        fixture.awaitAnswer(); // Linux answers for an address on every interface.
+        fixture.assertKernelEndsLease(driver);
     }
 }

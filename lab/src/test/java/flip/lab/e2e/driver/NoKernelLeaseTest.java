@@ -3,14 +3,15 @@ package flip.lab.e2e.driver;
 import static flip.lab.e2e.fixture.DriverFixture.ADDRESS;
 import static flip.lab.e2e.fixture.DriverFixture.GUARDED;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import flip.lab.e2e.fixture.DriverFixture;
 import flip.lab.e2e.fixture.DriverSession;
 import flip.lab.e2e.fixture.NeedsNamespaces;
+import flip.lab.e2e.fixture.RunsAlone;
 import flip.lab.e2e.fixture.Tools;
 import flip.lab.e2e.fixture.TwoHosts;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
@@ -59,6 +60,7 @@ class NoKernelLeaseTest {
     }
 
     @Test
+    @RunsAlone(DriverFixture.SHORT_DROP)
     void aKernelThatRefusesTheRulesHoldsAddressesWithoutButKeepsTheDrop() throws IOException {
         new Tools(fixture.folder())
                 .fake(
@@ -67,10 +69,18 @@ class NoKernelLeaseTest {
                         "PATH=${PATH#*:}",
                         "exec nft \"$@\"");
 
-        DriverSession driver = fixture.start(Map.of("PATH", fixture.folder() + ":" + System.getenv("PATH")));
+        Map<String, String> environment = new HashMap<>(fixture.withFault(DriverFixture.PAUSED_REMOVAL));
+        environment.put("PATH", fixture.folder() + ":" + System.getenv("PATH"));
 
-        await().atMost(DriverSession.TIMEOUT).until(() -> fixture.rules().contains("_leaving"));
-        assertHoldsWithout(driver);
+        DriverSession driver = fixture.start(environment);
+
+        assertThat(driver.next()).isEqualTo("hello 1 will suspend linger kernel_lease=none");
+        assertThat(driver.ask(ALIVE)).isEqualTo("ok");
+        fixture.awaitAnswer();
+        fixture.whileRemoving(
+                driver, ALIVE.replace("alive", "down"), () -> fixture.assertNobodyIsServedAfter(System.nanoTime()));
+        driver.hangUp();
+        assertThat(driver.exitCode()).isZero();
         assertThat(fixture.rules()).isEmpty();
     }
 

@@ -10,6 +10,8 @@ import flip.lab.e2e.Repository;
 import flip.lab.e2e.fixture.DriverFixture;
 import flip.lab.e2e.fixture.DriverSession;
 import flip.lab.e2e.fixture.NeedsNamespaces;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -59,9 +61,9 @@ class RenewalPacketsTest {
         host.run("perl", "-e", FORGER, "127.0.0.1", "0123456789abcdef");
 
         await().atMost(DriverSession.TIMEOUT).until(() -> fixture.rules().contains("253 counter packets 2 "));
-        assertThat(timers()).contains("0x00000001", "0x00000002");
+        fixture.awaitAnswer();
         host.run("perl", "-e", FORGER, "127.0.0.1", token);
-        await().atMost(DriverSession.TIMEOUT).until(() -> !timers().contains("0x00000001"));
+        fixture.awaitSilence();
     }
 
     @Test
@@ -75,14 +77,13 @@ class RenewalPacketsTest {
     }
 
     @Test
-    void restoredRulesDoNotSilenceTheAddressOnSuchAHost() {
+    void restoredRulesDoNotSilenceTheAddressOnSuchAHost() throws IOException {
         host.run("nft", LateFilterTest.FILTER);
         DriverSession driver = fixture.start(Map.of());
         assertThat(driver.next()).endsWith("kernel_lease=none");
         acquire(driver);
         Path saved = Repository.root().resolve("compatibility/2.0/kernel-lease.nft");
-        host.run("nft", "-f", saved.toString());
-        await().atMost(DriverSession.TIMEOUT).until(() -> !fixture.rules().contains(ADDRESS + " timeout"));
+        host.run("nft", DriverFixture.withoutLeases(Files.readString(saved)));
 
         var _ = driver.renew("ip", LONG);
 
@@ -119,10 +120,6 @@ class RenewalPacketsTest {
         var _ = driver.renew("ip", LONG);
         assertThat(driver.ask(ALIVE)).isEqualTo("ok");
         fixture.awaitAnswer();
-    }
-
-    private String timers() {
-        return host.run("nft", "list set " + find("table (inet \\S+_leases2?) ") + " timers");
     }
 
     private String find(String pattern) {

@@ -36,11 +36,10 @@ class SavedRulesTest {
     private final Path saved = fixture.folder().resolve("saved");
     private final DriverSession driver = fixture.driver();
 
-    /** Saves the rules without the elements that expire, so that no test has to wait for that. */
     @BeforeEach
     void save() throws IOException {
         acquire(driver);
-        Files.writeString(saved, fixture.rules().replaceAll("elements = .* expires .*", ""));
+        Files.writeString(saved, DriverFixture.withoutLeases(fixture.rules()));
     }
 
     @Test
@@ -78,6 +77,10 @@ class SavedRulesTest {
         String tag = fixture.rules().replaceAll("(?s).*?(flip_\\p{XDigit}{8})_leases.*", "$1");
         Path sample = Repository.root().resolve("compatibility/2.0/kernel-lease.nft");
         Files.writeString(saved, Files.readString(sample).replace("flip_00000000", tag));
+        restore(host);
+        // From here on, the old rules silence the address unless the driver undoes them.
+        Files.writeString(saved, DriverFixture.withoutLeases(Files.readString(saved)));
+        assertServedAfterRenewal(driver);
 
         for (boolean isFlushed : List.of(false, true)) {
             if (isFlushed) {
@@ -85,7 +88,6 @@ class SavedRulesTest {
             }
             restore(host);
             assertServedAfterRenewal(driver);
-            assertThat(fixture.rules()).doesNotContain("set a4");
         }
     }
 
@@ -96,7 +98,6 @@ class SavedRulesTest {
 
         Files.writeString(saved, fixture.rules());
 
-        assertThat(saved).content().contains(" expires 2m");
         host.run("unshare", "--net", "nft", "-f", saved.toString());
     }
 

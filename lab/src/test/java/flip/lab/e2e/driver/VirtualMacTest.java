@@ -85,7 +85,7 @@ class VirtualMacTest {
     void noFrameLeavesAfterTheLeaseAndTheNextDriverRemovesTheLink() {
         DriverSession driver = holding(GUARDED, ADDRESS, IPV6_ADDRESS);
         assertThat(sendsWithTheMac(1, DriverSession.TIMEOUT)).isTrue();
-        assertThat(fixture.rules()).doesNotContain(LINK, "eth0");
+        host.run("unshare", "--net", "nft", fixture.rules()); // At boot, saved rules load before the link exists.
 
         long end = driver.renew("ip", Duration.ofMillis(800));
         assertThat(driver.ask("clock")).startsWith("ok ");
@@ -101,12 +101,12 @@ class VirtualMacTest {
     void restoredRulesOfAnotherDriverDoNotSilenceTheLink() {
         DriverSession driver = holding(GUARDED, ADDRESS);
 
-        host.run("nft", fixture.rules().replaceAll("flip_\\p{XDigit}{8}", "flip_00000000"));
+        String saved = DriverFixture.withoutLeases(fixture.rules());
+        host.run("nft", saved.replaceAll("flip_\\p{XDigit}{8}", "flip_00000000"));
         var _ = driver.renew("ip", LONG);
 
-        await().atMost(DriverSession.TIMEOUT)
-                .untilAsserted(() -> assertThat(host.run("nft", "list set arp flip_00000000_leases guarded_link"))
-                        .doesNotContain("elements"));
+        awaitAnswer(ADDRESS);
+        assertThat(sendsWithTheMac(1, DriverSession.TIMEOUT)).isTrue();
     }
 
     @Test

@@ -12,16 +12,16 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /** A packet filter in memory, with its {@code nft} and its clock. */
 final class FakeNftables implements Nftables, Nft, Renewals {
     private static final Pattern TABLE = Pattern.compile("table (inet|arp) (\\S+) \\{");
-    private static final Pattern TOKEN = Pattern.compile("@nh,256,64 != 0x(\\p{XDigit}+)");
 
     /** Runs before and after each change, and before each reading. It may pause, or fail. */
     interface Step {
@@ -32,7 +32,9 @@ final class FakeNftables implements Nftables, Nft, Renewals {
 
     private Map<Table, Integer> handles = new HashMap<>();
     private Map<Element, Moment> expiries = new HashMap<>();
-    private final Map<Table, Long> tokens = new HashMap<>();
+
+    /** The script that has made each table. A table obeys the token that its script names, in whichever rule. */
+    private final Map<Table, String> scripts = new HashMap<>();
 
     /** The timeout with which each timer was made. */
     private final Map<Element, Long> listed = new HashMap<>();
@@ -45,6 +47,10 @@ final class FakeNftables implements Nftables, Nft, Renewals {
     int nftRuns;
     int transactions;
     int orders;
+
+    /** The tables that a transaction has woken. Each of them costs every packet some time. */
+    final Set<Table> awake = new HashSet<>();
+
     private int generation;
 
     @Override
@@ -52,17 +58,12 @@ final class FakeNftables implements Nftables, Nft, Renewals {
         step.run();
         nftRuns++;
         generation++;
-        long token = TOKEN.matcher(script)
-                .results()
-                .mapToLong(it -> Long.parseUnsignedLong(it.group(1), 16))
-                .findFirst()
-                .orElse(0);
         for (var match : TABLE.matcher(script).results().toList()) {
             Family family = Family.valueOf(match.group(1).toUpperCase(Locale.ROOT));
             Table table = new Table(family, match.group(2));
             apply(new DeleteTable(table));
             handles.put(table, nftRuns);
-            tokens.put(table, token);
+            scripts.put(table, script);
         }
         step.run();
     }
@@ -95,6 +96,8 @@ final class FakeNftables implements Nftables, Nft, Renewals {
             handles.remove(table);
             expiries.keySet().removeIf(it -> it.table().equals(table));
             return true;
+        } else if (change instanceof SetDormant set) {
+            var _ = set.dormant() ? awake.remove(table) : awake.add(table);
         } else if (change instanceof FlushSet flush) {
             expiries.keySet()
                     .removeIf(it -> it.table().equals(table) && it.set().equals(flush.set()));
@@ -128,7 +131,7 @@ final class FakeNftables implements Nftables, Nft, Renewals {
     }
 
     private boolean carryOut(Table table, long token, Order order) {
-        if (!handles.containsKey(table) || !Objects.equals(tokens.get(table), token)) {
+        if (!handles.containsKey(table) || !scripts.getOrDefault(table, "").contains("0x" + Long.toHexString(token))) {
             return false;
         }
         Element timer = timer(table, order.timer());

@@ -23,6 +23,16 @@ class LeavingTableTest {
     }
 
     @Test
+    void theTableIsAwakeOnlyDuringARelease() throws IOException {
+        table.createWith("", Nft.TIMEOUT);
+
+        table.drop(ADDRESSES);
+        assertThat(kernel.awake).hasSize(1);
+        table.lift();
+        assertThat(kernel.awake).isEmpty();
+    }
+
+    @Test
     void aDeletedTableIsMadeAgainOnlyAfterTheRelease() throws IOException {
         table.createWith("", Nft.TIMEOUT);
         kernel.flushRuleset();

@@ -72,24 +72,16 @@ final class PacketFilterFaults {
         }
     }
 
-    /** Writes the ruleset to the file "rules" just before an address is removed. */
-    static final class RulesAtRemoval extends ForwardingKernel {
-        RulesAtRemoval(Kernel real) {
+    /** Pauses just before it removes the next address, once the file "stop" exists. */
+    static final class PausedRemoval extends ForwardingKernel {
+        PausedRemoval(Kernel real) {
             super(real);
         }
 
         @Override
         public void sendto(int fd, byte[] datagram, byte[] address) throws ErrnoException {
-            if (type(datagram) == Rtnetlink.RTM_DELADDR) {
-                try {
-                    new ProcessBuilder("nft", "list", "ruleset")
-                            .redirectOutput(file("rules").toFile())
-                            .start()
-                            .onExit()
-                            .join();
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
+            if (type(datagram) == Rtnetlink.RTM_DELADDR && file("stop").toFile().delete()) {
+                awaitResume();
             }
             super.sendto(fd, datagram, address);
         }
