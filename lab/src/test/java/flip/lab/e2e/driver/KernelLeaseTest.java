@@ -52,13 +52,13 @@ class KernelLeaseTest {
     @RunsAlone(SHORT_LEASE)
     void aKernelLeaseIsRenewedWithoutAGapAndLeavesNothingBehind() {
         DriverSession driver = fixture.driver();
-        long unused = driver.renew("ip", LEASE);
+        long end = driver.renew("ip", LEASE);
         assertThat(driver.ask(ALIVE)).isEqualTo("ok");
         fixture.awaitAnswer();
         long from = System.nanoTime();
 
         for (int renewal = 0; renewal < 20; renewal++) {
-            unused = driver.renew("ip", LEASE);
+            end = driver.renew("ip", LEASE);
             fixture.lab().timeline().staysAsItIs(LEASE.dividedBy(8));
         }
 
@@ -69,7 +69,9 @@ class KernelLeaseTest {
         assertThat(driver.ask("clock")).startsWith("ok ");
         // A guard that was left behind would silence an address that the administrator adds.
         fixture.host().namespace().ip("address", "add", ADDRESS, "dev", Host.INTERFACE);
-        fixture.awaitAnswer();
+        assertThat(fixture.lab().answers().awaitFrom(ADDRESS, "one", end, DriverSession.TIMEOUT))
+                .as("an answer after the end of the last lease")
+                .isPresent();
         driver.hangUp();
         assertThat(driver.exitCode()).isZero();
         assertThat(fixture.rules()).isEmpty();
