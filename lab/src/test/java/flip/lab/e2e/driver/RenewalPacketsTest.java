@@ -54,7 +54,7 @@ class RenewalPacketsTest {
     @Test
     void anOrderFromTheNetworkOrWithoutTheTokenHasNoEffect() {
         acquire(fixture.driver());
-        String token = "%016x".formatted(Long.parseUnsignedLong(find("@nh,256,64 != 0x(\\p{XDigit}+)"), 16));
+        String token = readToken();
         host.run("nft", "table inet seen { chain c { type filter hook input priority 0; ip protocol 253 counter; }; }");
 
         fixture.lab().hosts().client().namespace().run("perl", "-e", FORGER, ADDRESS, token);
@@ -122,12 +122,14 @@ class RenewalPacketsTest {
         fixture.awaitAnswer();
     }
 
-    private String find(String pattern) {
-        return Pattern.compile(pattern)
+    /** Only the driver and its rules know the token. It is the only number in them that has more than 32 bits. */
+    private String readToken() {
+        String digits = Pattern.compile("0x(\\p{XDigit}{9,})")
                 .matcher(fixture.rules())
                 .results()
                 .findFirst()
                 .orElseThrow()
                 .group(1);
+        return "%016x".formatted(Long.parseUnsignedLong(digits, 16));
     }
 }
