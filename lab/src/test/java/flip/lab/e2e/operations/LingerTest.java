@@ -476,14 +476,11 @@ class LingerTest {
         awaitStart();
 
         try (Session session = proxies.awaitSession(address, FORMER)) {
-            assertThat(on(FORMER)
-                            .run("sysctl", "-e", "-n", "net.netfilter.nf_conntrack_count")
-                            .strip())
-                    .as("connections that the kernel tracks without linger")
-                    .isIn("0", "");
+            assertThat(tracksConnections(FORMER)).as("conntrack without linger").isFalse();
             file.system("ip").addProperty("linger", "2 min");
             fixture.reconfigure(Map.of());
             awaitTables();
+            await("conntrack with linger").atMost(TIMEOUT).until(() -> tracksConnections(FORMER));
             file.system("ip").remove("linger");
             fixture.reconfigure(Map.of());
             await().atMost(TIMEOUT)
@@ -562,6 +559,14 @@ class LingerTest {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** The count is missing until the module of conntrack is loaded. */
+    private boolean tracksConnections(String server) {
+        String count = on(server)
+                .run("sysctl", "-e", "-n", "net.netfilter.nf_conntrack_count")
+                .strip();
+        return !count.isEmpty() && !count.equals("0");
     }
 
     private String arpSettings() {
