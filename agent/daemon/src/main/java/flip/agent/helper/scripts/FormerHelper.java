@@ -38,7 +38,7 @@ public final class FormerHelper {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
     /** Older outcomes do not count, because an operator who runs {@code flip release} later wants a new attempt. */
-    private static final Duration MAX_AGE = Duration.ofSeconds(10);
+    static final Duration MAX_AGE = Duration.ofSeconds(10);
 
     private static final Duration POLL = Duration.ofMillis(20);
     private static final Logger log = LoggerFactory.getLogger("flip.scripts");

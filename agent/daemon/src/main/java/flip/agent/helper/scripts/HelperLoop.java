@@ -25,9 +25,9 @@ import flip.systems.scripts.HeldItems;
 import flip.systems.scripts.ItemOrder;
 import flip.systems.scripts.ItemReport;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -50,14 +50,15 @@ final class HelperLoop {
     /** Begins a warning of the facility "daemon" in syslog(3). */
     private static final String SYSLOG_HEADER = "<28>flip: ";
 
-    /** Time between two looks for the note during the retries. No agent starts that quickly. */
-    private static final Duration NOTE_POLL = Duration.ofMillis(500);
+    /** Time between two checks of the {@link RetryConditions}. No agent starts that quickly. */
+    private static final Duration CHECK_PERIOD = Duration.ofMillis(500);
 
     /** Time that an attempt may need beyond its limit, to kill first an {@code alive} and then the {@code down}. */
     private static final Duration KILL_TIME = Duration.ofSeconds(8);
 
     private final Kernel kernel;
     private final LineChannel agent;
+    private final RetryConditions conditions;
     private final Kernel.Pipe wakeUp;
 
     /** What the threads of the runs have to report. The limits on the output of a run bound it. */
@@ -68,7 +69,8 @@ final class HelperLoop {
 
     private volatile boolean isAgentGone;
 
-    HelperLoop(Kernel kernel, LineChannel agent) throws ErrnoException {
+    HelperLoop(Kernel kernel, LineChannel agent, RetryConditions conditions) throws ErrnoException {
+        this.conditions = conditions;
         this.kernel = kernel;
         this.agent = agent;
         wakeUp = kernel.pipe();
@@ -158,10 +160,8 @@ final class HelperLoop {
         if (!items.isFinished()) {
             LastAttempt retrying = new LastAttempt(begun.pid(), Duration.ZERO, begun.marks(), begun.items(), outcomes);
             noted = noted.thenCompose(_ -> Threads.supplyAsync(() -> write(retrying, setup.dataDir())))
-                    .whenComplete((isWritten, _) -> stopRetryingWithoutNote(items, setup.dataDir(), isWritten));
-            releaseUntil(items, items::isFinished);
-            // Whoever has ended the retries is to make an attempt of its own.
-            outcomes = Maps.filterValues(items.outcomes(), RunOutcome.Succeeded.class::isInstance);
+                    .whenComplete((isWritten, _) -> watchConditions(items, setup.dataDir(), isWritten));
+            outcomes = retry(items);
         }
         LastAttempt ended = begun.with(outcomes);
         noted.thenCompose(_ -> Threads.supplyAsync(() -> write(ended, setup.dataDir())))
@@ -170,8 +170,27 @@ final class HelperLoop {
                 .join();
     }
 
+    /**
+     * Retries until that is over, and returns only the recent successes. Whoever has ended the retries is to make an
+     * attempt of its own for the rest, because somebody may have started an item again since it was stopped.
+     */
+    private Map<DatumName, RunOutcome> retry(HeldItems<ScriptRun> items) throws ErrnoException {
+        Map<DatumName, Moment> succeededAt = new HashMap<>();
+        releaseUntil(items, () -> {
+            Maps.filterValues(items.outcomes(), RunOutcome.Succeeded.class::isInstance)
+                    .keySet()
+                    .forEach(it -> succeededAt.putIfAbsent(it, kernel.now()));
+            return items.isFinished();
+        });
+        succeededAt.values().removeIf(it -> it.plus(FormerHelper.MAX_AGE).isBefore(kernel.now()));
+        return Maps.filterKeys(items.outcomes(), succeededAt::containsKey);
+    }
+
     /** Returns whether the note was written. A failure goes to syslog, because no agent reads our output any more. */
-    private static boolean write(LastAttempt note, Path dataDir) {
+    private boolean write(LastAttempt note, Path dataDir) {
+        if (!conditions.hasLock()) {
+            return false; // The directory may belong to another helper by now.
+        }
         try {
             note.write(dataDir);
             return true;
@@ -194,18 +213,15 @@ final class HelperLoop {
         }
     }
 
-    /**
-     * Ends the retries as soon as there is no note of them. Without it, the next agent would wait for this helper. If
-     * somebody has emptied data_dir, it would not even find this helper, which could then stop what that agent starts.
-     */
-    private void stopRetryingWithoutNote(HeldItems<ScriptRun> items, Path dataDir, @Nullable Boolean isWritten) {
+    /** Ends the retries with their conditions, or at once without a note, for which the next agent would wait. */
+    private void watchConditions(HeldItems<ScriptRun> items, Path dataDir, @Nullable Boolean isWritten) {
         if (!Boolean.TRUE.equals(isWritten)) {
             execute(items::stopRetrying);
             return;
         }
         Threads.POOL.execute(() -> {
-            while (Files.exists(LastAttempt.file(dataDir))) {
-                Uninterruptibles.sleepUninterruptibly(NOTE_POLL);
+            while (conditions.hold(LastAttempt.files(dataDir))) {
+                Uninterruptibles.sleepUninterruptibly(CHECK_PERIOD);
             }
             execute(items::stopRetrying);
         });

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The note of a script helper whose agent is gone, and which runs each {@code down} without it. It lies beside the
@@ -30,6 +31,12 @@ record LastAttempt(long pid, Duration limit, String marks, List<DatumName> items
 
     static Path file(Path dataDir) {
         return Path.of(DriverStarter.lockIn(dataDir, ScriptSupervisor.NAME) + ".last");
+    }
+
+    /** Returns the note's file, and its copy if there is to be one. */
+    static List<Path> files(Path dataDir) {
+        return Stream.concat(Stream.of(file(dataDir)), copyForAfterStop(dataDir).stream())
+                .toList();
     }
 
     LastAttempt with(Map<DatumName, RunOutcome> known) {

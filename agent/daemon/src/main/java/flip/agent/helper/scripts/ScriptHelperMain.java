@@ -42,8 +42,9 @@ public final class ScriptHelperMain {
         Threads.setFailureHandler(failure -> bugs.warn(Throwables.getStackTraceAsString(failure)));
         LineChannel agent = new LineChannel(kernel, Log.toStandardError(kernel, "scripts"), 0, 1);
         // No script inherits the lock, so a daemon that outlives this process does not block the next one.
-        if (DriverLock.open(kernel, Path.of(arguments[0])).acquire(agent)) {
-            new HelperLoop(kernel, agent).run();
+        DriverLock lock = DriverLock.open(kernel, Path.of(arguments[0]));
+        if (lock.acquire(agent)) {
+            new HelperLoop(kernel, agent, new RetryConditions(lock)).run();
         }
     }
 }

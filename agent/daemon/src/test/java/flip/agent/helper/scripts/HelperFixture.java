@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -54,6 +55,10 @@ final class HelperFixture implements AutoCloseable {
     final Queue<String> losses = new ConcurrentLinkedQueue<>();
     volatile boolean isHelperBroken;
 
+    /** More variables for the next helper. */
+    final Map<String, String> environment =
+            new ConcurrentHashMap<>(Map.of("FLIP_SAVED_JDK_JAVA_OPTIONS", "-Dof=agent"));
+
     private final ScriptRunner runner;
     private final Queue<DriverProcess> helpers = new ConcurrentLinkedQueue<>();
     private final AtomicLong ids = new AtomicLong();
@@ -61,6 +66,7 @@ final class HelperFixture implements AutoCloseable {
 
     HelperFixture(Path folder) throws IOException {
         this.folder = folder;
+        Files.createDirectories(program());
         for (String name : List.of("up", "down")) {
             if (!Files.exists(folder.resolve(name))) {
                 Files.writeString(
@@ -86,12 +92,17 @@ final class HelperFixture implements AutoCloseable {
                         "-XX:+UseSerialGC",
                         "--enable-native-access=ALL-UNNAMED",
                         "-cp",
-                        System.getProperty("java.class.path"),
+                        program() + ":" + System.getProperty("java.class.path"),
                         ScriptHelperMain.class.getName(),
                         DriverStarter.lockIn(folder, ScriptSupervisor.NAME).toString()),
-                Map.of("FLIP_SAVED_JDK_JAVA_OPTIONS", "-Dof=agent"));
+                environment);
         helpers.add(helper);
         return helper;
+    }
+
+    /** The first entry of the helper's class path, which stands for flip's jar. */
+    Path program() {
+        return folder.resolve("program");
     }
 
     void setPolicy(boolean needsLease) {

@@ -5,6 +5,7 @@ import static flip.agent.helper.scripts.HelperFixture.eventually;
 import static flip.agent.helper.scripts.HelperFixture.isAlive;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flip.agent.driver.DriverStarter;
 import flip.agent.os.ProcessLauncher;
 import flip.agent.script.StartedScripts;
 import flip.systems.catalog.DatumName;
@@ -15,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -355,11 +357,78 @@ class ScriptSupervisorTest {
     void theRetriesEndWhenTheNoteIsDeleted() throws IOException {
         leaveHelperInARetryThatHangs();
 
-        eventually(() ->
-                LastAttempt.read(agent.folder).filter(it -> it.limit().isZero()).isPresent());
+        awaitNoteOfRetries(agent.folder);
         Files.delete(LastAttempt.file(agent.folder));
 
         eventually(() -> !isAlive(agent.helperPid()));
+    }
+
+    /** The next agent may then be of a version that would not end them. */
+    @Test
+    void theRetriesEndWhenThePackageIsRemovedOrReplaced() throws IOException {
+        leaveHelperInARetryThatHangs();
+
+        Files.delete(agent.program());
+
+        eventually(() -> !isAlive(agent.helperPid()));
+    }
+
+    /** Under systemd, an agent that has got another data_dir deletes only that copy. */
+    @Test
+    void theRetriesEndWhenTheCopyOfTheNoteIsDeleted(@TempDir Path stateDirectory) throws IOException {
+        agent.environment.put("STATE_DIRECTORY", stateDirectory.toString());
+        leaveHelperInARetryThatHangs();
+        awaitNoteOfRetries(stateDirectory);
+
+        Files.delete(LastAttempt.file(stateDirectory));
+
+        eventually(() -> !isAlive(agent.helperPid()));
+    }
+
+    @Test
+    void noRetryFollowsIfDataDirIsEmptiedDuringTheFirstAttempt() throws IOException {
+        agent.awaitHelper();
+        hold();
+        agent.set("down.waits");
+        agent.set("down.fails");
+        agent.scripts.close();
+        eventually(() -> LastAttempt.read(agent.folder).isPresent());
+
+        Files.delete(LastAttempt.file(agent.folder));
+        Files.delete(DriverStarter.lockIn(agent.folder, ScriptSupervisor.NAME));
+        agent.clear("down.waits");
+
+        eventually(() -> !isAlive(agent.helperPid()));
+        assertThat(LastAttempt.file(agent.folder)).doesNotExist();
+    }
+
+    /** Somebody may have started that item by hand while the helper was retrying another one. */
+    @Test
+    void anOldSuccessDoesNotReplaceTheDownOfTheNextAgent() throws IOException {
+        DatumName stopped = new DatumName("workers", "stopped");
+        agent.write("down.more", "[ \"$1\" = stopped ] || exit 1");
+        agent.awaitHelper();
+        hold();
+        assertSucceeds(agent.alive(stopped));
+        agent.scripts.close();
+        Path note = LastAttempt.file(agent.folder);
+        awaitNoteOfRetries(agent.folder);
+        Instant isOld = Files.getLastModifiedTime(note)
+                .toInstant()
+                .plus(FormerHelper.MAX_AGE)
+                .plusSeconds(1);
+        eventually(() -> Instant.now().isAfter(isOld));
+
+        try (HelperFixture next = new HelperFixture(agent.folder)) {
+            assertSucceeds(next.down(stopped));
+        }
+
+        assertThat(agent.journal()).contains("down by agent");
+    }
+
+    private static void awaitNoteOfRetries(Path folder) {
+        eventually(
+                () -> LastAttempt.read(folder).filter(it -> it.limit().isZero()).isPresent());
     }
 
     /** The first {@code down} fails, the second one hangs, and later ones fail again. */
