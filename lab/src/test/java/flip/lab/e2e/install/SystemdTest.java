@@ -188,7 +188,7 @@ class SystemdTest {
         host.awaitSuccess("test -e /run/retried");
         host.run("systemctl start flip");
         host.awaitSuccess("! grep -qs '^State:.[RSD]' /proc/" + helper + "/status");
-        assertThat(host.run("cat /run/flip.log")).contains("still retries down, so flip takes that over");
+        assertThat(host.run("cat /run/flip.log")).contains("still retries down, so flip ends that");
 
         host.run("touch /run/repaired; systemctl stop flip");
         assertThat(host.run("pgrep -x 'sleep|java|cat' || true")).isEmpty();

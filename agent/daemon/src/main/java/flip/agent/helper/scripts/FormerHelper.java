@@ -142,7 +142,8 @@ public final class FormerHelper {
                 return;
             }
             if (retries.isPresent()) {
-                log.info("the script helper of the former agent still retries down, so flip takes that over");
+                log.info(
+                        "the script helper of the former agent still retries down, so flip ends that and runs down itself");
                 helper.destroy();
                 await(STOP_TIMEOUT, () -> !ProcFs.canStillAct(helper));
             }

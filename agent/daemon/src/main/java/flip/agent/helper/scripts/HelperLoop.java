@@ -12,6 +12,7 @@ import flip.agent.kernel.ErrnoException;
 import flip.agent.kernel.Kernel;
 import flip.agent.kernel.UnixDatagramSocket;
 import flip.agent.os.Signals;
+import flip.agent.os.TextSanitizer;
 import flip.agent.os.Threads;
 import flip.agent.script.ItemRunner;
 import flip.agent.script.ScriptResolver;
@@ -157,14 +158,23 @@ final class HelperLoop {
         Signals.on("TERM", () -> execute(items::stopRetrying));
         releaseUntil(items, items::hasMadeFirstAttempt);
         Map<DatumName, RunOutcome> outcomes = items.outcomes();
+        CompletableFuture<?> logged = CompletableFuture.completedFuture(null);
         if (!items.isFinished()) {
             LastAttempt retrying = new LastAttempt(begun.pid(), Duration.ZERO, begun.marks(), begun.items(), outcomes);
             noted = noted.thenCompose(_ -> Threads.supplyAsync(() -> write(retrying, setup.dataDir())))
                     .whenComplete((isWritten, _) -> watchConditions(items, setup.dataDir(), isWritten));
+            String failed = describeFailures(items);
+            Threads.POOL.execute(() -> warn("the agent is gone, so the script helper retries `down` for " + failed));
             outcomes = retry(items);
+            String left = describeFailures(items);
+            String end = left.isEmpty()
+                    ? "the script helper's retries of `down` have succeeded"
+                    : "the script helper no longer retries `down` for " + left;
+            logged = CompletableFuture.runAsync(() -> warn(end), Threads.POOL);
         }
         LastAttempt ended = begun.with(outcomes);
         noted.thenCompose(_ -> Threads.supplyAsync(() -> write(ended, setup.dataDir())))
+                .thenCombine(logged, (isWritten, _) -> isWritten)
                 .exceptionally(noThread -> false)
                 .completeOnTimeout(false, NOTE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .join();
@@ -186,7 +196,20 @@ final class HelperLoop {
         return Maps.filterKeys(items.outcomes(), succeededAt::containsKey);
     }
 
-    /** Returns whether the note was written. A failure goes to syslog, because no agent reads our output any more. */
+    /** Names the first item whose last {@code down} has failed, and counts the others. Empty if there is none. */
+    private static String describeFailures(HeldItems<ScriptRun> items) {
+        Map<DatumName, RunOutcome> failed =
+                Maps.filterValues(items.outcomes(), it -> !(it instanceof RunOutcome.Succeeded));
+        String others = failed.size() > 1 ? ", and for " + (failed.size() - 1) + " more" : "";
+        return failed.entrySet().stream()
+                .findFirst()
+                .map(it -> TextSanitizer.printable(
+                                it.getKey() + " (" + it.getValue().reason() + ")")
+                        + others)
+                .orElse("");
+    }
+
+    /** Returns whether the note was written. */
     private boolean write(LastAttempt note, Path dataDir) {
         if (!conditions.hasLock()) {
             return false; // The directory may belong to another helper by now.
@@ -195,14 +218,18 @@ final class HelperLoop {
             note.write(dataDir);
             return true;
         } catch (IOException e) {
-            String warning = "the script helper cannot write the note of its last attempt, so it may be killed,"
-                    + " and `down` may run again: " + e;
-            try (UnixDatagramSocket syslog = UnixDatagramSocket.connect(LogSettings.DEV_LOG.path())) {
-                syslog.send((SYSLOG_HEADER + warning).getBytes(UTF_8));
-            } catch (IOException noSyslog) {
-                System.err.println("flip helper: " + warning); // An agent that is still stopping logs this.
-            }
+            warn("the script helper cannot write the note of its last attempt, so it may be killed,"
+                    + " and `down` may run again: " + e);
             return false;
+        }
+    }
+
+    /** Writes to syslog, because no agent reads our output any more. This may block. */
+    private static void warn(String warning) {
+        try (UnixDatagramSocket syslog = UnixDatagramSocket.connect(LogSettings.DEV_LOG.path())) {
+            syslog.send((SYSLOG_HEADER + warning).getBytes(UTF_8));
+        } catch (IOException noSyslog) {
+            System.err.println("flip helper: " + warning); // An agent that is still stopping logs this.
         }
     }
 
