@@ -164,13 +164,13 @@ final class HelperLoop {
             noted = noted.thenCompose(_ -> Threads.supplyAsync(() -> write(retrying, setup.dataDir())))
                     .whenComplete((isWritten, _) -> watchConditions(items, setup.dataDir(), isWritten));
             String failed = describeFailures(items);
-            Threads.POOL.execute(() -> warn("the agent is gone, so the script helper retries `down` for " + failed));
+            var _ = warnInBackground("the agent is gone, so the script helper retries `down` for " + failed);
             outcomes = retry(items);
             String left = describeFailures(items);
             String end = left.isEmpty()
                     ? "the script helper's retries of `down` have succeeded"
                     : "the script helper no longer retries `down` for " + left;
-            logged = CompletableFuture.runAsync(() -> warn(end), Threads.POOL);
+            logged = warnInBackground(end);
         }
         LastAttempt ended = begun.with(outcomes);
         noted.thenCompose(_ -> Threads.supplyAsync(() -> write(ended, setup.dataDir())))
@@ -222,6 +222,14 @@ final class HelperLoop {
                     + " and `down` may run again: " + e);
             return false;
         }
+    }
+
+    /** If a script has used up the unit's threads, only the warning is lost, and the retries go on. */
+    private static CompletableFuture<?> warnInBackground(String warning) {
+        return Threads.supplyAsync(() -> {
+            warn(warning);
+            return true;
+        });
     }
 
     /** Writes to syslog, because no agent reads our output any more. This may block. */
