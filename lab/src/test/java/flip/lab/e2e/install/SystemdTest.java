@@ -510,7 +510,8 @@ exec sleep 600
         host.run("kill -STOP " + processes);
         host.awaitSuccess("LC_ALL=C " + send + " 2>&1 | grep 'not permitted'");
 
-        host.run("kill -CONT " + processes);
+        // The kernel's lease ends a little before the agent's, and the stall has to outlast both.
+        host.run("sleep 1; kill -CONT " + processes);
         // The kernel may also have refused an announcement, in the words in which the sandbox would.
         host.awaitSuccess("test $(grep -c 'alive of driven/fd00::1 took' /run/flip.log) -gt 1");
         host.run(": >/run/flip.log");
