@@ -351,6 +351,7 @@ class SystemdTest {
     @Test
     @Tag("extras")
     void aFullDiskIsNotMistakenForAReadOnlyOne() {
+        host.run("rm -r /var/cache/flip; echo FLIP_ARCHIVE=no >>/etc/default/flip"); // /var is about to shrink.
         configure(1, "/var/lib/flip", "ip_up", "10.0.2.1");
         host.harden();
         host.run("mount -o remount,size=1m /var; cat /dev/zero >/var/filling || true");
